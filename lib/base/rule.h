@@ -446,6 +446,12 @@ enum jsl_rule {
 	JSL_RULE_S43_FORCE,        /* force stops the old instances at once */
 	JSL_RULE_S44_OWNER,        /* only the owner merges with a version */
 	JSL_RULE_S44_SECRETS,      /* a rollback gives a previous owner no variables */
+	JSL_RULE_S45_UNIQUE,       /* a domain belongs to one function */
+	JSL_RULE_S45_GRANT,        /* a domain needs a grant of the function's owner */
+	JSL_RULE_S45_WITHDRAWN,    /* a domain ends with its grant */
+	JSL_RULE_S46_WAIT,         /* a field waits until all gateways know it */
+	JSL_RULE_S46_WITHHELD,     /* an older gateway gets no version with such a field */
+	JSL_RULE_S46_NEWEST,       /* nor the versions that this one has replaced */
 
 	JSL_RULE_F1_MAJORITY,      /* a majority confirms a file */
 	JSL_RULE_F1_CHECKED,       /* a voter checks before it confirms */

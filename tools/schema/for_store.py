@@ -102,6 +102,13 @@ def features(fields: list[Field]) -> str:
                     ["uint64_t needs = 0;", *tests, "return needs;"])
 
 
+def gateways(fields: list[Field]) -> str:
+    need = "struct jsl_formats_need"
+    tests = [when(is_used(f), f"return ({need}){{{f.format}, {string(f.name)}}};")
+             for f in sorted(fields, key=lambda f: -f.format) if f.gateways]
+    return function(f"{need} jsl_fields_of_gateways({REQUEST})", [*tests, f"return ({need}){{0}};"])
+
+
 def endpoint(fields: list[Field]) -> str:
     statements = []
     for f in (f for f in fields if f.is_in_endpoint):
@@ -147,6 +154,7 @@ def source(tables: Tables) -> str:
         ranges(f"bool jsl_fields_in_range({REQUEST})", request),
         ranges("bool jsl_fields_case_in_range(const Store__Case *r)", tables["case"]),
         features(request),
+        gateways(request),
         endpoint(request),
         settings(request),
         key(tables["key"]),

@@ -77,6 +77,7 @@ class Field:
     instead_of: str = ""  # another member that it excludes
     format: int = 1  # of the store: all voters must know it before the field is accepted (S17)
     feature: str = ""  # only workers with these JSL_FEATURE_ bits run a request that uses it
+    gateways: bool = False  # only gateways that know its format may serve it (S46)
     in_payload: bool = False  # it reaches an instance with the code, not with the settings
 
     # Scope and permissions.

@@ -60,6 +60,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/application_conf.h \
 	%D%/model/codec.c %D%/model/codec.h \
 	%D%/model/crontab.c %D%/model/crontab.h \
+	%D%/model/domains.c %D%/model/domains.h \
 	%D%/model/features.h \
 	%D%/model/fields.h \
 	%D%/model/formats.c %D%/model/formats.h \
@@ -92,6 +93,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/objects/state_machine.c %D%/objects/state_machine.h \
 	%D%/objects/versions.c %D%/objects/versions.h \
 	%D%/state/assignment.c %D%/state/assignment.h \
+	%D%/state/domains.c %D%/state/domains.h \
 	%D%/state/endpoint.c %D%/state/endpoint.h \
 	%D%/state/files.c %D%/state/files.h \
 	%D%/state/payload.c %D%/state/payload.h \

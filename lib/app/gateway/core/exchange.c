@@ -160,6 +160,8 @@ static const struct refusal {
 	[STORE__CODE__UPGRADING] = {503, "upgrading"},
 	[STORE__CODE__NO_FILE] = {404, "no_file"},
 	[STORE__CODE__OWNER_CONFLICT] = {409, "owner_conflict"},
+	[STORE__CODE__DOMAIN_TAKEN] = {409, "domain_taken"},
+	[STORE__CODE__DOMAIN_NOT_GRANTED] = {403, "forbidden"},
 	[STORE__CODE__DOES_NOT_START] = {422, "does_not_start"},
 	[STORE__CODE__SUPERSEDED] = {409, "superseded"},
 	[STORE__CODE__NO_ROLLOUT] = {503, "upgrading"},

@@ -172,8 +172,11 @@ void jsl_fields_add_json(json_t **o, const struct jsl_field *fields,
 			 const ProtobufCMessage *m)
 {
 	for (const struct jsl_field *f = fields; f->name != NULL; f++) {
-		bool is_empty = f->kind == JSL_FIELD_OBJECT && !jsl_field_is_set(f, m);
-
-		jsl_json_set(o, f->name, is_empty ? json_object() : value_json(f, m));
+		if (f->kind == JSL_FIELD_OBJECT && !jsl_field_is_set(f, m))
+			jsl_json_set(o, f->name, json_object());
+		else if (f->kind == JSL_FIELD_LIST && !jsl_field_is_set(f, m))
+			jsl_json_set(o, f->name, json_array());
+		else
+			jsl_json_set(o, f->name, value_json(f, m));
 	}
 }

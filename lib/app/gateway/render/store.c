@@ -240,6 +240,15 @@ json_t *jsl_render_aliases(const Store__FunctionView *view)
 	return o;
 }
 
+static json_t *texts_json(char *const *texts, size_t n)
+{
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		jsl_json_append(&array, jsl_json_text(texts[i]));
+	return array;
+}
+
 static json_t *problems_json(const Store__FunctionView *view)
 {
 	json_t *array = json_array();
@@ -275,6 +284,9 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	jsl_json_set(&o, "private", json_boolean(e->is_private));
 	set_if(&o, "task", view->is_assignment);
 	jsl_json_set(&o, "aliases", jsl_render_aliases(view));
+	if (view->domains != NULL)
+		jsl_json_set(&o, "domains",
+			     texts_json(view->domains->of, view->domains->n_of));
 	if (view->has_archive)
 		jsl_json_set(&o, "archive", jsl_fields_sha256_json(view->archive));
 	if (view->has_next_run) {
@@ -298,17 +310,10 @@ json_t *jsl_render_version(const Store__FunctionView *view)
 		if (view->aliases[i]->version == view->version->version)
 			jsl_json_append(&names, jsl_json_text(view->aliases[i]->name));
 	jsl_json_set(&o, "aliases", names);
-	(void)json_object_del(o, "problems"); /* they belong to the whole function */
+	/* These belong to the whole function. */
+	(void)json_object_del(o, "domains");
+	(void)json_object_del(o, "problems");
 	return o;
-}
-
-static json_t *texts_json(char *const *texts, size_t n)
-{
-	json_t *array = json_array();
-
-	for (size_t i = 0; i < n; i++)
-		jsl_json_append(&array, jsl_json_text(texts[i]));
-	return array;
 }
 
 void jsl_render_grants(json_t **o, const Store__FunctionView *view)

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Checks and appends the commands of RPCs; see commands.h. */
 
+#include <inttypes.h>
+
 #include "app/store/api/commands.h"
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/model/fields.h"
 #include "app/store/model/formats.h"
 
 bool jsl_store__check_format(struct jsl_store *s, struct jsl_store_waiter *w,
@@ -16,6 +19,26 @@ bool jsl_store__check_format(struct jsl_store *s, struct jsl_store_waiter *w,
 			s, w, STORE__CODE__UPGRADING,
 			"%s needs version %s on all voters; upgrade and start them",
 			need.field, jsl_formats_release(need.format));
+	return !w->replied;
+}
+
+/* A gateway tells its format when it subscribes, and has no endpoints before that. */
+bool jsl_store__check_gateways(struct jsl_store *s, struct jsl_store_waiter *w,
+			       const Store__Request *request)
+{
+	struct jsl_formats_need need = jsl_fields_of_gateways(request);
+
+	for (size_t i = 0; !w->replied && i < s->session.nodes.by_id.n; i++) {
+		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
+
+		if (!n->worker && n->subscriber.active && n->format < need.format &&
+		    JSL_RULE(S46_WAIT))
+			jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+					  "%s needs version %s on all gateways; upgrade "
+					  "or stop gateway %" PRIu64,
+					  need.field, jsl_formats_release(need.format),
+					  n->node.id);
+	}
 	return !w->replied;
 }
 

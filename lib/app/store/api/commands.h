@@ -29,4 +29,8 @@ bool jsl_store__may_append(struct jsl_store *s, struct jsl_store_waiter *w,
 void jsl_store__append_for(struct jsl_store *s, struct jsl_store_waiter *w,
 			   Store__Command *c, uint64_t cost);
 
+/** S46: refuses @w and returns false if a gateway would ignore a field of @request. */
+bool jsl_store__check_gateways(struct jsl_store *s, struct jsl_store_waiter *w,
+			       const Store__Request *request);
+
 #endif

@@ -232,7 +232,8 @@ static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	if (!jsl_state_may_read(w->caller, owner))
 		return true;
-	if (!check_settings(s, w, request, owner, &next))
+	if (!jsl_store__check_gateways(s, w, request) ||
+	    !check_settings(s, w, request, owner, &next))
 		return false;
 	if (jsl_plan_is_only_settings(request)) {
 		const struct jsl_state_version *last =

@@ -7,6 +7,7 @@
 #include "app/store/api/keys.h"
 #include "app/store/api/views.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/model/domains.h"
 
 /* Refuses @w if there is no key with @name. */
 static bool has_key(struct jsl_store *s, struct jsl_store_waiter *w, const char *name)
@@ -47,12 +48,19 @@ void jsl_store__serve_keys(struct jsl_store *s, struct jsl_store_waiter *w)
 	jsl_store__reply(s, w, &reply);
 }
 
-/* A change of a key costs nothing, so an administrator can stop a key that fills the
- * store. */
+/* A change of a key costs nothing unless it adds grants, so an administrator can stop a
+ * key that fills the store. */
+static uint64_t key_cost(const struct jsl_state *st, const Store__ApiKey *key)
+{
+	const struct jsl_state_owner *owner = jsl_state_key_named(st, key->name);
+
+	return owner != NULL ? jsl_domains_growth(owner->key->domains, key->domains)
+			     : JSL_STATE_KEY_COST + jsl_domains_cost(key->domains);
+}
+
 void jsl_store__serve_put_key(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	Store__Command c = STORE__COMMAND__INIT;
-	bool is_new = jsl_state_key_named(&s->state, w->rpc->key->name) == NULL;
 
 	c.key = w->rpc->key;
 	c.kind = jsl_store_key_has_hosting_fields(c.key)
@@ -60,7 +68,7 @@ void jsl_store__serve_put_key(struct jsl_store *s, struct jsl_store_waiter *w)
 			 : STORE__COMMAND__KIND__PUT_KEY;
 	if (!(c.key->has_jobs_mb || c.key->has_functions_mb) ||
 	    jsl_store__require_format(s, w, JSL_STORE_FORMAT_0_3))
-		jsl_store__append_for(s, w, &c, is_new ? JSL_STATE_KEY_COST : 0);
+		jsl_store__append_for(s, w, &c, key_cost(&s->state, c.key));
 }
 
 /* S1: nobody knows the secret before the reply, so a repetition may set it again. */

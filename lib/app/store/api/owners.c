@@ -6,6 +6,7 @@
 
 #include "app/store/api/owners.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/model/domains.h"
 #include "app/store/model/plan.h"
 #include "app/store/model/settings.h"
 
@@ -112,6 +113,27 @@ void jsl_store__refuse_conflict(struct jsl_store *s, struct jsl_store_waiter *w,
 			  "hidden cases and code; name the owner: %s to take the "
 			  "function over, or that key to keep it there",
 			  owner->key->name, JSL_STORE_ADMIN_NAME);
+}
+
+void jsl_store__refuse_domain(struct jsl_store *s, struct jsl_store_waiter *w,
+			      const struct jsl_state_effect *e)
+{
+	const struct jsl_state_claim *claim = &e->claim;
+	int len = jsl_domain_host_len(claim->domain);
+
+	if (e->code == STORE__CODE__DOMAIN_TAKEN)
+		jsl_store__refuse(s, w, e->code,
+				  "the domain %.*s belongs to the function %s; remove it "
+				  "from that function first",
+				  len, claim->domain, claim->holder);
+	else if (jsl_state_is_revoked(claim->claimant))
+		jsl_store__refuse_orphan(s, w, claim->claimant);
+	else
+		jsl_store__refuse(
+			s, w, e->code,
+			"the API key %s may not use the domain %.*s; an administrator "
+			"can add it to the key's domains (jsl-client key --allow-domain)",
+			claim->claimant->key->name, len, claim->domain);
 }
 
 static void refuse_reserved(struct jsl_store *s, struct jsl_store_waiter *w,

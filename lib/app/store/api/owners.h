@@ -31,4 +31,8 @@ void jsl_store__refuse_change(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__refuse_orphan(struct jsl_store *s, struct jsl_store_waiter *w,
 			      const struct jsl_state_owner *owner);
 
+/** Refuses @w because of the domain in the effect @e (S45). */
+void jsl_store__refuse_domain(struct jsl_store *s, struct jsl_store_waiter *w,
+			      const struct jsl_state_effect *e);
+
 #endif

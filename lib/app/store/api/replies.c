@@ -99,6 +99,8 @@ static void refuse_command(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse_change(s, w);
 	else if (e->code == STORE__CODE__OWNER_CONFLICT && e->version != NULL)
 		jsl_store__refuse_conflict(s, w, e->version->owner);
+	else if (e->claim.domain != NULL)
+		jsl_store__refuse_domain(s, w, e);
 	else
 		jsl_store__refuse(s, w, e->code, "%s", explain(e->code));
 }

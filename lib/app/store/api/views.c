@@ -63,6 +63,7 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 	view->has_key_deleted = view->key_deleted = jsl_state_is_revoked(v->owner);
 	view->endpoint = jsl_endpoint_init(&draft->endpoint, &s->state, v);
 	view->has_is_assignment = view->is_assignment = jsl_assignment_is(&s->state, v);
+	view->domains = jsl_state_settings(&s->state, v->meta->name)->domains;
 	view->aliases = draft->aliases;
 	view->n_aliases = jsl_aliases_list(&s->state, v->meta->name, draft->aliases);
 	if (w->owner != v->meta->owner && w->owner != JSL_STATE_ADMIN)

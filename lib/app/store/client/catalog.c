@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "app/store/client/catalog.h"
+#include "app/store/model/domains.h"
 #include "app/store/model/order.h"
 #include "base/cleanup.h"
 #include "base/map.h"
@@ -41,6 +42,7 @@ struct jsl_catalog {
 	struct jsl_catalog_opts opts;
 	struct jsl_order by_number;
 	struct jsl_map by_hash;
+	struct jsl_order by_domain; /* endpoints, by each of their hosts */
 	struct jsl_order held; /* changed endpoints (owned) by number; NULL: it is gone */
 	struct jsl_list observers;
 	uint32_t leader_format; /* the newest that the last leader knew */
@@ -100,6 +102,21 @@ const Store__Endpoint *jsl_catalog_find(const struct jsl_catalog *c, const char 
 					uint64_t version)
 {
 	return jsl_catalog_select(c, name, version, NULL);
+}
+
+const Store__Endpoint *jsl_catalog_find_domain(const struct jsl_catalog *c,
+					       const char *host)
+{
+	const struct jsl_order *o = &c->by_domain;
+	uint64_t key = jsl_domain_hash(c->opts.seed, host);
+
+	for (size_t i = jsl_order_rank(o, key); jsl_order_key(o, i) == key; i++) {
+		const Store__Endpoint *e = jsl_order_at(o, i);
+
+		if (jsl_domains_find(e->domains, host) != NULL)
+			return e;
+	}
+	return NULL;
 }
 
 const Store__Endpoint *jsl_catalog_get(const struct jsl_catalog *c, uint64_t number)
@@ -169,6 +186,23 @@ static void note_gap(struct jsl_catalog *c, Store__Endpoint *lost)
 	c->edition = 0;
 }
 
+static void index_domains(struct jsl_catalog *c, Store__Endpoint *e)
+{
+	for (size_t i = 0; i < jsl_domains_count(e->domains); i++)
+		if (jsl_order_add(&c->by_domain,
+				  jsl_domain_hash(c->opts.seed, e->domains->of[i]),
+				  e) < 0)
+			note_gap(c, NULL);
+}
+
+static void release_endpoint(struct jsl_catalog *c, Store__Endpoint *e)
+{
+	for (size_t i = 0; e != NULL && i < jsl_domains_count(e->domains); i++)
+		jsl_order_remove(&c->by_domain,
+				 jsl_domain_hash(c->opts.seed, e->domains->of[i]), e);
+	jsl_store_release(e);
+}
+
 /* Takes @e. The name of a number never changes. */
 static void put(struct jsl_catalog *c, Store__Endpoint *e)
 {
@@ -179,7 +213,8 @@ static void put(struct jsl_catalog *c, Store__Endpoint *e)
 		note_gap(c, e);
 		return;
 	}
-	jsl_store_release(entry->endpoint);
+	release_endpoint(c, entry->endpoint);
+	index_domains(c, e);
 	entry->endpoint = e;
 	entry->pass = c->pass;
 	NOTIFY(c, on_change, number);
@@ -194,7 +229,7 @@ static void drop(struct jsl_catalog *c, uint64_t number)
 	jsl_order_remove(&c->by_number, number, entry);
 	jsl_list_remove(&entry->in_bucket);
 	collect_bucket(c, entry->bucket);
-	jsl_store_release(entry->endpoint);
+	release_endpoint(c, entry->endpoint);
 	free(entry);
 	NOTIFY(c, on_change, number);
 }
@@ -462,6 +497,7 @@ void jsl_catalog_free(struct jsl_catalog *c)
 	jsl_list_init(&c->observers);
 	forget_all(c);
 	jsl_order_deinit(&c->by_number);
+	jsl_order_deinit(&c->by_domain);
 	jsl_order_deinit(&c->wanted);
 	jsl_map_deinit(&c->by_hash);
 	free(c);

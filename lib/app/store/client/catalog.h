@@ -32,6 +32,9 @@ const Store__Endpoint *jsl_catalog_find(const struct jsl_catalog *c, const char 
 /** Likewise, but an @alias that is not NULL stands in place of @version. */
 const Store__Endpoint *jsl_catalog_select(const struct jsl_catalog *c, const char *name,
 					  uint64_t version, const char *alias);
+/** The newest endpoint of the function that has the custom domain @host, or NULL. */
+const Store__Endpoint *jsl_catalog_find_domain(const struct jsl_catalog *c,
+					       const char *host);
 /** The endpoint with @number, or NULL. */
 const Store__Endpoint *jsl_catalog_get(const struct jsl_catalog *c, uint64_t number);
 /** The endpoint with the lowest number above @number, or NULL. Begin with 0. */

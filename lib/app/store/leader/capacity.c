@@ -268,7 +268,8 @@ static bool fits(const struct jsl_store *s, bool admin, struct pool p)
 static struct pool catalog_pool(const struct jsl_store *s,
 				const struct jsl_state_owner *o, uint64_t cost)
 {
-	uint64_t keys = (s->state.owners.n - 1) * JSL_STATE_KEY_COST;
+	uint64_t keys =
+		(s->state.owners.n - 1) * JSL_STATE_KEY_COST + s->state.grant_bytes;
 
 	return (struct pool){CATALOG_MAX, CATALOG_RESERVE,
 			     s->state.catalog_bytes + s->outbox.catalog_reserved + cost,

@@ -3,11 +3,13 @@
 
 #include "app/store/leader/grants.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/model/fields.h"
 #include "app/store/state/endpoint.h"
 #include "app/store/state/payload.h"
 
 /* A page with its parts. */
 struct draft {
+	const struct jsl_store_node *recipient;
 	Store__Page page;
 	struct jsl_endpoint endpoints[JSL_STORE_PAGE_MAX];
 	Store__Endpoint *pointers[JSL_STORE_PAGE_MAX];
@@ -20,6 +22,20 @@ static const struct jsl_state_version *find_listed(const struct jsl_state *st,
 	const struct jsl_state_version *v = jsl_order_get(&st->versions, number);
 
 	return v != NULL && v->meta->listed ? v : NULL;
+}
+
+/* S46. A gateway takes the last version that it has for the newest one. So without the
+ * newest version, it must not get any. */
+static bool is_withheld(const struct jsl_state *st, const struct jsl_state_version *v,
+			const struct jsl_store_node *n)
+{
+	const struct jsl_state_version *newest;
+
+	if (n->worker || n->format >= JSL_STORE_FORMAT || !JSL_RULE(S46_WITHHELD))
+		return false;
+	newest = JSL_RULE(S46_NEWEST) ? jsl_state_function(st, v->meta->name, 0) : v;
+	return n->format < jsl_fields_of_gateways(v->request).format ||
+	       n->format < jsl_fields_of_gateways(newest->request).format;
 }
 
 /* ---- pages ---- */
@@ -46,7 +62,7 @@ static void add_changes(const struct jsl_store *s, struct jsl_store_subscriber *
 		uint64_t number = log->numbers[++to->sent_seq % JSL_STORE_CHANGES_MAX];
 		const struct jsl_state_version *v = find_listed(&s->state, number);
 
-		if (v != NULL)
+		if (v != NULL && !is_withheld(&s->state, v, d->recipient))
 			add_endpoint(d, &s->state, v);
 		else
 			d->gone[d->page.n_gone++] = number;
@@ -61,7 +77,7 @@ static void continue_pass(const struct jsl_state *st, struct jsl_store_subscribe
 	for (; i < st->versions.n && has_room(d); i++) {
 		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);
 
-		if (v->meta->listed)
+		if (v->meta->listed && !is_withheld(st, v, d->recipient))
 			add_endpoint(d, st, v);
 		to->passed = v->meta->number;
 	}
@@ -90,6 +106,7 @@ static void send_page(struct jsl_store *s, struct jsl_store_node *n, bool begins
 	Store__Message m = STORE__MESSAGE__INIT;
 	struct draft d;
 
+	d.recipient = n;
 	store__page__init(&d.page);
 	d.page.endpoints = d.pointers;
 	d.page.gone = d.gone;

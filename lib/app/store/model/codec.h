@@ -50,7 +50,7 @@
 
 #define JSL_STORE_INSTANCES_DEFAULT 8 /* of a key on each worker */
 
-#define JSL_STORE_KEY_MAX 1024 /* bytes of a packed ApiKey in an RPC */
+#define JSL_STORE_KEY_MAX 1024 /* bytes of a packed ApiKey in an RPC, without domains */
 
 #define JSL_STORE_PREFIX_MIN 4 /* hexadecimal digits that may stand for an id */
 

@@ -9,6 +9,7 @@
  */
 
 #include "app/store/model/codec.h"
+#include "app/store/model/formats.h"
 
 /** The groups of fields that a request inherits together: the attribute `inherit`. */
 enum jsl_inherit {
@@ -46,6 +47,9 @@ bool jsl_fields_case_in_range(const Store__Case *r);
 
 /** The features that a worker needs for the fields of @r (W10). */
 uint64_t jsl_fields_features(const Store__Request *r);
+
+/** The format that a gateway must know for the fields of @r (S46); 0 if any will do. */
+struct jsl_formats_need jsl_fields_of_gateways(const Store__Request *r);
 
 /** Sets the effective settings of instances, for an owner with or without @hosting. */
 void jsl_fields_fill_endpoint(Store__Endpoint *to, const Store__Request *r, bool hosting);

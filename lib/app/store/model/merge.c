@@ -16,12 +16,16 @@
 
 static bool reset_setting(Store__Request *r, const char *name)
 {
+	static const Store__Texts none = STORE__TEXTS__INIT;
+
 	if (strcmp(name, "access") == 0)
 		JSL_STORE_SET(r, access, STORE__ACCESS__ACCESS_KEYS);
 	else if (strcmp(name, "is_private") == 0)
 		JSL_STORE_SET(r, is_private, false);
 	else if (strcmp(name, "schedule") == 0)
 		r->schedule = (char *)"";
+	else if (strcmp(name, "domains") == 0)
+		r->domains = (Store__Texts *)&none;
 	else
 		return false;
 	return true;

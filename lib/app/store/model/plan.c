@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "app/store/model/crontab.h"
+#include "app/store/model/domains.h"
 #include "app/store/model/features.h"
 #include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
@@ -65,6 +66,8 @@ static bool has_sound_function_fields(const Store__Request *r)
 {
 	if (r->handler != NULL &&
 	    (r->handler[0] == '\0' || !is_short(r->handler) || r->server))
+		return false;
+	if (!jsl_domains_are_valid(r->domains))
 		return false;
 	return r->schedule == NULL || r->schedule[0] == '\0' ||
 	       jsl_crontab_is_valid(r->schedule);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "app/store/model/domains.h"
 #include "app/store/model/rpc_types.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -95,13 +96,21 @@ const struct jsl_rpc_type *jsl_rpc_type(const Store__RpcRequest *rpc)
 	return (size_t)rpc->kind < JSL_COUNT(types) ? &types[rpc->kind] : &unknown;
 }
 
+static size_t size_without_grants(const Store__ApiKey *key)
+{
+	Store__ApiKey rest = *key;
+
+	rest.domains = NULL;
+	return store__api_key__get_packed_size(&rest);
+}
+
 static bool is_valid_key(const Store__ApiKey *key)
 {
 	return key != NULL && key->hash.len == JSL_STORE_HASH_LEN && key->share > 0 &&
 	       key->share <= JSL_FIELD_SHARE_MAX && !key->has_missed_seq &&
 	       !key->has_secret_number && !key->has_revision &&
-
-	       store__api_key__get_packed_size(key) <= JSL_STORE_KEY_MAX;
+	       jsl_domain_grants_are_valid(key->domains) &&
+	       size_without_grants(key) <= JSL_STORE_KEY_MAX;
 }
 
 bool jsl_rpc_is_valid(const Store__RpcRequest *rpc)

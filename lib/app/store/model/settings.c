@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "app/store/model/crontab.h"
+#include "app/store/model/domains.h"
 #include "app/store/model/features.h"
 #include "app/store/model/fields.h"
 #include "app/store/model/settings.h"
@@ -27,6 +28,11 @@ bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 	if (request->schedule != NULL) {
 		to->schedule = request->schedule;
 		request->schedule = NULL;
+		named = true;
+	}
+	if (request->domains != NULL) {
+		to->domains = request->domains;
+		request->domains = NULL;
 		named = true;
 	}
 	return named;
@@ -159,6 +165,14 @@ static void merge_schedule(struct jsl_settings *m, char *by)
 	m->changed = m->rescheduled = true;
 }
 
+static void merge_domains(struct jsl_settings *m, Store__Texts *by)
+{
+	if (by == NULL || jsl_domains_equal(m->settings.domains, by))
+		return;
+	m->settings.domains = by->n_of > 0 ? by : NULL;
+	m->changed = true;
+}
+
 void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 			struct jsl_settings *ret_merged)
 {
@@ -176,11 +190,13 @@ void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 	m->changed = jsl_fields_merge_settings(&m->settings, by);
 	merge_env(m, by);
 	merge_schedule(m, by->schedule);
+	merge_domains(m, by->domains);
 }
 
 uint64_t jsl_settings_cost(const Store__Settings *settings)
 {
-	return settings->n_env * VARIABLE_COST + env_bytes(settings);
+	return settings->n_env * VARIABLE_COST + env_bytes(settings) +
+	       jsl_domains_cost(settings->domains);
 }
 
 static uint64_t variable_cost(const Store__Variable *v)
@@ -190,7 +206,7 @@ static uint64_t variable_cost(const Store__Variable *v)
 
 uint64_t jsl_settings_growth(const Store__Settings *now, const Store__Settings *by)
 {
-	uint64_t growth = 0;
+	uint64_t growth = by != NULL ? jsl_domains_growth(now->domains, by->domains) : 0;
 
 	for (size_t i = 0; by != NULL && i < by->n_env; i++) {
 		uint64_t before = 0;
@@ -215,5 +231,6 @@ static bool is_sound_schedule(const Store__Settings *settings)
 bool jsl_settings_are_sound(const Store__Settings *settings)
 {
 	return (unsigned)settings->access <= STORE__ACCESS__ACCESS_PUBLIC &&
-	       is_sound_env(settings) && is_sound_schedule(settings);
+	       is_sound_env(settings) && is_sound_schedule(settings) &&
+	       jsl_domains_are_valid(settings->domains);
 }

@@ -8,10 +8,12 @@
 
 #include <jsl/err.h>
 
+#include "app/store/model/domains.h"
 #include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/objects/api_keys.h"
 #include "app/store/objects/schedule.h"
+#include "app/store/objects/settings.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -41,9 +43,13 @@ static int add_key(struct jsl_state *st, Store__ApiKey *key)
 	owner->key = key;
 	owner->jobs.missed_seq = JSL_RULE(S13_SNAPSHOT) ? key->missed_seq : 0;
 	if (key->share == 0 || jsl_order_get(&st->owners, key->number) != owner ||
-	    (key->has_hash && key->hash.len != JSL_STORE_HASH_LEN))
+	    (key->has_hash && key->hash.len != JSL_STORE_HASH_LEN) ||
+	    !jsl_domain_grants_are_valid(key->domains) ||
+	    (!key->has_hash && key->domains != NULL))
 		return JSL_E_CORRUPT;
 	st->catalog_bytes += key->number != JSL_STATE_ADMIN ? JSL_STATE_KEY_COST : 0;
+	st->catalog_bytes += jsl_domains_cost(key->domains);
+	st->grant_bytes += jsl_domains_cost(key->domains);
 	if (!key->has_hash)
 		return 0;
 	if (jsl_order_add(&st->by_key_name, jsl_state_name_key(st, key->name), owner) < 0)
@@ -63,15 +69,31 @@ void jsl_state_collect_owner(struct jsl_state *st, struct jsl_state_owner *owner
 	free_owner(owner);
 }
 
-static void revoke_key(struct jsl_state *st, struct jsl_state_owner *owner)
+/* Takes @grants, which may be NULL. */
+static int set_grants(struct jsl_state *st, struct jsl_state_owner *owner,
+		      Store__Texts *grants)
+{
+	uint64_t change =
+		jsl_domains_cost(grants) - jsl_domains_cost(owner->key->domains);
+
+	st->catalog_bytes += change;
+	st->grant_bytes += change;
+	jsl_store_release(owner->key->domains);
+	owner->key->domains = grants;
+	return jsl_state_withdraw_domains(st, owner);
+}
+
+static int revoke_key(struct jsl_state *st, struct jsl_state_owner *owner)
 {
 	Store__ApiKey *key = owner->key;
+	int r = set_grants(st, owner, NULL);
 
 	jsl_order_remove(&st->by_key_name, jsl_state_name_key(st, key->name), owner);
 	jsl_order_remove(&st->by_key_hash,
 			 jsl_store_hash(st->seed, key->hash.data, key->hash.len), owner);
 	key->has_hash = false;
 	jsl_state_collect_owner(st, owner);
+	return r;
 }
 
 /* @hash has JSL_STORE_HASH_LEN bytes. */
@@ -106,13 +128,17 @@ static void touch_owner(const struct jsl_state_owner *owner, struct jsl_state_ef
 		e->touched_owner = owner->key->number;
 }
 
-static void change_key(Store__ApiKey *key, Store__ApiKey *by)
+static int change_key(struct jsl_state *st, struct jsl_state_owner *owner,
+		      Store__ApiKey *by)
 {
+	Store__ApiKey *key = owner->key;
+
 	jsl_fields_merge_key(key, by);
 	if (by->limits != NULL) {
 		jsl_store_release(key->limits);
 		key->limits = jsl_steal(&by->limits);
 	}
+	return by->domains != NULL ? set_grants(st, owner, jsl_steal(&by->domains)) : 0;
 }
 
 /* The running instances of @key must get the limits and the hosting of @by (W9). */
@@ -130,7 +156,8 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 	int r;
 
 	if (c->key == NULL || c->key->share == 0 || !c->key->has_hash ||
-	    c->key->has_missed_seq || c->key->has_secret_number || c->key->has_revision)
+	    c->key->has_missed_seq || c->key->has_secret_number || c->key->has_revision ||
+	    !jsl_domain_grants_are_valid(c->key->domains))
 		return JSL_E_CORRUPT;
 	e->owner = jsl_state_key_named(st, c->key->name);
 	if (e->owner != NULL) {
@@ -139,9 +166,10 @@ static int put_key(struct jsl_state *st, Store__Command *c, struct jsl_state_eff
 
 		e->created = jsl_store_same(e->owner->key->hash, c->key->hash);
 		revise_key(st, e->owner->key, c->key);
-		change_key(e->owner->key, c->key);
+		r = change_key(st, e->owner, c->key);
 		touch_owner(e->owner, e);
-		return resumes ? jsl_schedule_resume_all(st, e->owner, c->wall) : 0;
+		return r == 0 && resumes ? jsl_schedule_resume_all(st, e->owner, c->wall)
+					 : r;
 	}
 	c->key->number = ++st->last_number;
 	c->key->created = c->wall;
@@ -182,8 +210,7 @@ static int delete_key(struct jsl_state *st, Store__Command *c, struct jsl_state_
 		return 0;
 	note_revoked(e, owner->key);
 	touch_owner(owner, e);
-	revoke_key(st, owner);
-	return 0;
+	return revoke_key(st, owner);
 }
 
 /* ---- snapshots ---- */
@@ -253,12 +280,21 @@ static void deinit(struct jsl_state *st)
 
 static uint64_t total_cost(const struct jsl_state *st)
 {
-	return (st->owners.n - 1) * JSL_STATE_KEY_COST;
+	uint64_t bytes = 0;
+
+	for (size_t i = 1; i < st->owners.n; i++) {
+		const struct jsl_state_owner *owner = jsl_order_at(&st->owners, i);
+
+		bytes += JSL_STATE_KEY_COST + jsl_domains_cost(owner->key->domains);
+	}
+	return bytes;
 }
 
 static void check(const struct jsl_state *st)
 {
 	assert(st->by_key_name.n == st->by_key_hash.n);
+	assert(total_cost(st) ==
+	       (st->owners.n - 1) * JSL_STATE_KEY_COST + st->grant_bytes);
 }
 
 static const struct jsl_command_type commands[] = {

@@ -8,6 +8,7 @@
 
 #include "app/store/model/settings.h"
 #include "app/store/objects/settings.h"
+#include "app/store/state/domains.h"
 #include "base/rule.h"
 
 /* ---- lifecycle ---- */
@@ -21,7 +22,22 @@ void jsl_state_drop_settings(struct jsl_state *st, const struct jsl_state_versio
 	st->catalog_bytes -= jsl_settings_cost(settings);
 	of->owner->function_bytes -= jsl_settings_cost(settings);
 	jsl_order_remove(&st->settings, jsl_state_name_key(st, settings->name), settings);
+	for (size_t i = 0; i < jsl_domains_count(settings->domains); i++)
+		jsl_order_remove(&st->domains,
+				 jsl_domain_hash(st->seed, settings->domains->of[i]),
+				 settings);
 	jsl_store_release(settings);
+}
+
+static int index_domains(struct jsl_state *st, Store__Settings *settings)
+{
+	int r = 0;
+
+	for (size_t i = 0; r == 0 && i < jsl_domains_count(settings->domains); i++)
+		r = jsl_order_add(&st->domains,
+				  jsl_domain_hash(st->seed, settings->domains->of[i]),
+				  settings);
+	return r;
 }
 
 /* @settings may point into the present ones, so the copy comes first. */
@@ -42,7 +58,47 @@ int jsl_state_set_settings(struct jsl_state *st, const Store__Settings *settings
 	}
 	st->catalog_bytes += jsl_settings_cost(copy);
 	v->owner->function_bytes += jsl_settings_cost(copy);
-	return 0;
+	return index_domains(st, copy);
+}
+
+/* ---- grants (S45) ---- */
+
+static int keep_granted_domains(struct jsl_state *st, const struct jsl_state_version *v)
+{
+	Store__Settings settings = *jsl_state_settings(st, v->meta->name);
+	size_t n = jsl_domains_count(settings.domains);
+	Store__Texts kept = STORE__TEXTS__INIT;
+	char *items[JSL_FIELD_DOMAINS_MAX];
+
+	kept.of = items;
+	for (size_t i = 0; i < n; i++)
+		if (jsl_state_may_use_domain(v->owner, settings.domains->of[i]))
+			items[kept.n_of++] = settings.domains->of[i];
+	settings.domains = kept.n_of > 0 ? &kept : NULL;
+	return kept.n_of < n ? jsl_state_set_settings(st, &settings) : 0;
+}
+
+int jsl_state_withdraw_domains(struct jsl_state *st, const struct jsl_state_owner *owner)
+{
+	int r = 0;
+
+	for (size_t i = 0; r == 0 && st->domains.n > 0 && i < st->listed.n; i++) {
+		const struct jsl_state_version *v = jsl_order_at(&st->listed, i);
+
+		if (v->owner == owner && JSL_RULE(S45_WITHDRAWN))
+			r = keep_granted_domains(st, v);
+	}
+	return r;
+}
+
+/* True if @settings belong to a listed function that may have their domains. */
+static bool fit_function(const struct jsl_state *st, const Store__Settings *settings)
+{
+	const struct jsl_state_version *v = jsl_state_function(st, settings->name, 0);
+	struct jsl_state_effect refusal;
+
+	return v != NULL && jsl_state_admits_domains(st, settings->name, v->meta->owner,
+						     settings->domains, &refusal);
 }
 
 /* ---- snapshots ---- */
@@ -72,7 +128,7 @@ static int load_settings(struct jsl_state *st, ProtobufCBinaryData *rest)
 	jsl_autorelease Store__Settings *settings =
 		jsl_snapshot_take_message(rest, &store__settings__descriptor, NULL);
 
-	if (settings == NULL)
+	if (settings == NULL || !fit_function(st, settings))
 		return JSL_E_CORRUPT;
 	if (!JSL_RULE(S24_SNAPSHOT))
 		settings->access = STORE__ACCESS__ACCESS_KEYS;
@@ -96,6 +152,7 @@ static void deinit(struct jsl_state *st)
 	for (size_t i = 0; i < st->settings.n; i++)
 		jsl_store_release(jsl_order_at(&st->settings, i));
 	jsl_order_deinit(&st->settings);
+	jsl_order_deinit(&st->domains);
 }
 
 static uint64_t total_cost(const struct jsl_state *st)
@@ -109,11 +166,15 @@ static uint64_t total_cost(const struct jsl_state *st)
 
 static void check(const struct jsl_state *st)
 {
+	size_t n_domains = 0;
+
 	for (size_t i = 0; i < st->settings.n; i++) {
 		const Store__Settings *settings = jsl_order_at(&st->settings, i);
 
-		assert(jsl_state_function(st, settings->name, 0) != NULL);
+		assert(fit_function(st, settings));
+		n_domains += jsl_domains_count(settings->domains);
 	}
+	assert(n_domains == st->domains.n);
 }
 
 const struct jsl_object_kind jsl_settings_kind = {

@@ -20,4 +20,7 @@ int jsl_state_set_settings(struct jsl_state *st, const Store__Settings *settings
 /** Deletes the settings of the function that the version @of belongs to. */
 void jsl_state_drop_settings(struct jsl_state *st, const struct jsl_state_version *of);
 
+/** Removes the domains of the functions of @owner that it has no grant for (S45). */
+int jsl_state_withdraw_domains(struct jsl_state *st, const struct jsl_state_owner *owner);
+
 #endif

@@ -18,6 +18,7 @@
 #include "app/store/objects/schedule.h"
 #include "app/store/objects/settings.h"
 #include "app/store/objects/versions.h"
+#include "app/store/state/domains.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -404,7 +405,9 @@ bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 		 !jsl_state_is_transfer(st, c))
 		*ret_effect = (struct jsl_state_effect){.version = last};
 	else
-		return false;
+		return !jsl_state_admits_domains(st, c->name,
+						 jsl_changes_owner_after(st, c),
+						 merged.settings.domains, ret_effect);
 	return true;
 }
 

@@ -109,6 +109,7 @@ Store__Endpoint *jsl_endpoint_predict(struct jsl_endpoint *draft,
 	e->has_identity = v->meta->has_identity;
 	e->identity = v->meta->identity;
 	e->newest = newest == NULL || e->number >= newest->meta->number;
+	e->domains = e->newest ? settings->domains : NULL;
 	e->aliases = v->meta->aliases;
 	e->n_aliases = v->meta->n_aliases;
 	e->kind = jsl_endpoint_has_instances(v) ? STORE__ENDPOINT__KIND__HANDLER

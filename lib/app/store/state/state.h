@@ -107,7 +107,9 @@ struct jsl_state {
 	struct jsl_order listed;	     /* undeleted versions, by name and age */
 	struct jsl_order reserved, releases; /* reserving versions, by name and by time */
 	struct jsl_order settings; /* of listed functions, by name; most have none */
+	struct jsl_order domains;  /* the same settings, by each of their hosts (S45) */
 	uint64_t catalog_bytes;
+	uint64_t grant_bytes; /* the part of catalog_bytes for the domains of API keys */
 	/* Grows with each change of an endpoint (W1). It stays 0 in the first format. */
 	uint64_t edition;
 	struct jsl_state_listings listings;
@@ -124,6 +126,12 @@ struct jsl_state_effect {
 	struct jsl_state_version *version;
 	struct jsl_state_listing *listing; /* FILE */
 	struct jsl_state_owner *owner;	   /* PUT_KEY, NEW_SECRET */
+	/* DOMAIN_TAKEN, DOMAIN_NOT_GRANTED */
+	struct jsl_state_claim {
+		const char *domain; /* may point into the command */
+		const struct jsl_state_owner *claimant;
+		const char *holder; /* the function that has the domain, or NULL */
+	} claim;
 	/* DELETE_KEY, NEW_SECRET: the number of the key, and the hash that it has lost */
 	uint64_t revoked;
 	uint8_t hash[JSL_STORE_HASH_LEN];
