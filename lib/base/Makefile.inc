@@ -29,6 +29,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/sized.c %D%/sized.h \
 	%D%/spec.h \
 	%D%/stamp.h \
+	%D%/subnet.h \
 	%D%/turns.c %D%/turns.h \
 	%D%/utf8.c %D%/utf8.h \
 	%D%/util.h \

@@ -9,10 +9,11 @@
 #include <string.h>
 
 #include "base/reach.h"
+#include "base/subnet.h"
 #include "base/util.h"
 
-#define V4(bits, ...) {[10] = 0xff, 0xff, __VA_ARGS__}, 96 + (bits)
-#define V6(bits, ...) {__VA_ARGS__}, (bits)
+#define V4(bits, ...) {{[10] = 0xff, 0xff, __VA_ARGS__}, JSL_SUBNET_IPV4_BITS + (bits)}
+#define V6(bits, ...) {{__VA_ARGS__}, (bits)}
 
 static const char loopback[] = "a loopback address";
 static const char private[] = "a private address";
@@ -21,8 +22,7 @@ static const char special[] = "an address for special purposes";
 
 /* The first row that matches decides. */
 static const struct range {
-	uint8_t prefix[16];
-	uint8_t bits;
+	struct jsl_subnet net;
 	const char *kind; /* NULL: public */
 } ranges[] = {
 	{V4(8, 0), special}, /* this network */
@@ -52,18 +52,10 @@ static const struct range {
 	{V6(3, 0x20), NULL},			   /* global unicast */
 };
 
-static bool contains(const struct range *range, const struct jsl_addr *addr)
-{
-	size_t bytes = range->bits / 8, rest = range->bits % 8;
-
-	return memcmp(addr->ip, range->prefix, bytes) == 0 &&
-	       (rest == 0 || (addr->ip[bytes] ^ range->prefix[bytes]) >> (8 - rest) == 0);
-}
-
 static const char *kind_of(const struct jsl_addr *addr)
 {
 	for (size_t i = 0; i < JSL_COUNT(ranges); i++)
-		if (contains(&ranges[i], addr))
+		if (jsl_subnet_contains(&ranges[i].net, addr))
 			return ranges[i].kind;
 	return special; /* such as multicast, and the prefixes of NAT64 */
 }

@@ -44,6 +44,7 @@ struct jsl_conf_node {
 	bool page;		      /* a gateway serves the web page */
 	char *codemirror_dir;	      /* has its editor; NULL: the default */
 	struct jsl_conf_list origins; /* sites whose pages may use a gateway */
+	struct jsl_conf_list proxies; /* that a gateway trusts */
 	char *functions_domain;	      /* of a gateway; NULL: none */
 	unsigned int line;	      /* of its section */
 };

@@ -15,6 +15,7 @@
 
 #include "app/daemon/conf_int.h"
 #include "app/http/call.h"
+#include "app/http/proxy.h"
 #include "base/destination.h"
 #include "base/util.h"
 
@@ -107,6 +108,7 @@ static const struct jsl_conf__key gateway_keys[] = {
 	BOOL("page", page, 1),
 	STR("codemirror-dir", codemirror_dir, PATH_BYTES, NULL),
 	LIST("origins", origins, JSL_HTTP_ORIGINS_MAX, jsl_http_check_origin),
+	LIST("trusted-proxies", proxies, JSL_HTTP_PROXIES_MAX, jsl_http_check_proxy),
 	TEXT("functions-domain", functions_domain, NAME_BYTES, jsl_http_check_domain),
 	{0},
 };

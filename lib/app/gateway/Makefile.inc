@@ -46,6 +46,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/files/upload.c %D%/files/upload.h \
 	%D%/functions/aliases.c %D%/functions/aliases.h \
 	%D%/functions/deploy.c %D%/functions/deploy.h \
+	%D%/functions/domains.c %D%/functions/domains.h \
 	%D%/functions/function_counts.c %D%/functions/function_counts.h \
 	%D%/functions/function_logs.c %D%/functions/function_logs.h \
 	%D%/functions/functions.c %D%/functions/functions.h \
@@ -60,6 +61,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/invoke/access.c %D%/invoke/access.h \
 	%D%/invoke/call.c %D%/invoke/call.h \
 	%D%/invoke/headers.c %D%/invoke/headers.h \
+	%D%/invoke/hosts.c %D%/invoke/hosts.h \
 	%D%/invoke/http_call.c %D%/invoke/http_call.h \
 	%D%/invoke/invoker.c %D%/invoke/invoker.h \
 	%D%/jobs/compileandrun.c %D%/jobs/compileandrun.h \

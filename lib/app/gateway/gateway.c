@@ -20,6 +20,7 @@
 #include "app/gateway/gateway.h"
 #include "app/gateway/history/history.h"
 #include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/hosts.h"
 #include "app/gateway/invoke/invoker.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/routes.h"
@@ -41,6 +42,8 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->page = self->page;
 	opts->codemirror_dir = self->codemirror_dir;
 	opts->origins = self->origins;
+	opts->proxies = self->proxies;
+	opts->name = self->name;
 	opts->functions_domain = self->functions_domain;
 	opts->network = conf->functions.network;
 	opts->tls_cert = self->tls_cert;
@@ -75,6 +78,17 @@ static const char *check_functions(void *arg)
 	return jsl_invoker_has_worker(g->invoker) ? NULL : "no worker can be reached";
 }
 
+static void set_hosts(struct jsl_http_opts *http, struct jsl_gateway *g,
+		      const struct jsl_gateway_opts *opts)
+{
+	http->origins = opts->origins.items;
+	http->n_origins = opts->origins.n;
+	http->proxies = opts->proxies.items;
+	http->n_proxies = opts->proxies.n;
+	http->is_call_host = jsl_hosts_is_for_functions;
+	http->host_arg = g;
+}
+
 static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts,
 		      char *errmsg, size_t errmsg_size)
 {
@@ -100,9 +114,7 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 	http.ledger = &g->ledger;
 	http.token_file = opts->token_file;
 	http.read_tokens = jsl_conf_http_tokens;
-	http.origins = opts->origins.items;
-	http.n_origins = opts->origins.n;
-	http.domain = opts->functions_domain;
+	set_hosts(&http, g, opts);
 	http.tls_cert = opts->tls_cert;
 	http.tls_key = opts->tls_key;
 	http.body_max = opts->body_max;
@@ -175,7 +187,7 @@ static bool init_history(struct jsl_gateway *g, bool samples)
 	return !samples || g->sampler != NULL;
 }
 
-static bool init_calls(struct jsl_gateway *g, const char *domain)
+static bool init_calls(struct jsl_gateway *g)
 {
 	uint8_t seed[16];
 
@@ -184,8 +196,7 @@ static bool init_calls(struct jsl_gateway *g, const char *domain)
 		return false;
 	jsl_counts_init(&g->counts, jsl_store_client_catalog(g->store_client), g->history,
 			seed);
-	g->functions_domain = domain != NULL ? strdup(domain) : NULL;
-	return domain == NULL || g->functions_domain != NULL;
+	return true;
 }
 
 static bool init_page(struct jsl_gateway *g, const struct jsl_gateway_opts *opts)
@@ -210,6 +221,18 @@ static bool copy_list(struct jsl_conf_list *to, const struct jsl_conf_list *from
 		text = stpcpy(text, from->items[to->n]) + 1;
 	}
 	return true;
+}
+
+static bool copy_text(char **to, const char *from)
+{
+	*to = from != NULL ? strdup(from) : NULL;
+	return from == NULL || *to != NULL;
+}
+
+static bool init_hosts(struct jsl_gateway *g, const struct jsl_gateway_opts *opts)
+{
+	return copy_text(&g->functions_domain, opts->functions_domain) &&
+	       copy_text(&g->name, opts->name) && copy_list(&g->origins, &opts->origins);
 }
 
 static void on_ended(void *arg, const Store__JobView *view)
@@ -272,8 +295,8 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->hash = EVP_MD_CTX_new();
 	if (g->hash != NULL && g->jars != NULL &&
 	    jsl_store_link_init(g, on_ended, on_revoked) == 0 && init_health(g) &&
-	    start_invoker(g) == 0 && init_history(g, opts->samples) &&
-	    init_calls(g, opts->functions_domain) && init_page(g, opts) &&
+	    start_invoker(g) == 0 && init_history(g, opts->samples) && init_calls(g) &&
+	    init_hosts(g, opts) && init_page(g, opts) &&
 	    copy_list(&g->network, &opts->network))
 		r = start_http(g, opts, errmsg, errmsg_size);
 	if (r < 0) {
@@ -297,6 +320,8 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	jsl_counts_deinit(&g->counts);
 	jsl_history_free(g->history);
 	free(g->functions_domain);
+	free(g->name);
+	free(g->origins.items);
 	free(g->network.items);
 	jsl_store_link_deinit(g);
 	jsl_health_free(g->health);

@@ -48,6 +48,8 @@ struct jsl_gateway_opts {
 	bool page;    /* serve the web page */
 	const char *codemirror_dir;   /* copied; NULL: the default of the build */
 	struct jsl_conf_list origins; /* copied; see struct jsl_http_opts */
+	struct jsl_conf_list proxies; /* copied: the trusted ones */
+	const char *name;	      /* copied: its address as "NAME:PORT", or NULL */
 	const char *functions_domain; /* copied; NULL: functions have no hosts */
 	struct jsl_conf_list
 		network; /* copied; the destinations that functions may list */

@@ -22,6 +22,7 @@
 #include "app/gateway/files/files.h"
 #include "app/gateway/functions/aliases.h"
 #include "app/gateway/functions/deploy.h"
+#include "app/gateway/functions/domains.h"
 #include "app/gateway/functions/function_counts.h"
 #include "app/gateway/functions/function_logs.h"
 #include "app/gateway/functions/functions.h"
@@ -85,6 +86,7 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_PUT, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_put_alias},
 	{JSL_HTTP_GET, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_alias},
 	{JSL_HTTP_DELETE, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_delete_alias},
+	{JSL_HTTP_GET, "/known-host", JSL_HTTP_PUBLIC, .api = jsl_api_known_host},
 	{JSL_HTTP_POST, "/files", JSL_HTTP_KEYS, .api = jsl_api_upload,
 	 .takes_file = true},
 	{JSL_HTTP_GET, "/files/{sha256}", JSL_HTTP_KEYS, .api = jsl_api_download},

@@ -48,21 +48,6 @@ const char *jsl_http_check_domain(const char *text)
 	}
 }
 
-bool jsl_http__is_below_domain(const char *domain, struct jsl_http__str host,
-			       struct jsl_http__str *ret_name)
-{
-	struct jsl_http__str name = jsl_http__host_name(host);
-	size_t n = strlen(domain);
-
-	if (name.len > 0 && name.p[name.len - 1] == '.')
-		name.len--;
-	if (name.len <= n || name.p[name.len - n - 1] != '.' ||
-	    strncasecmp(name.p + name.len - n, domain, n) != 0)
-		return false;
-	*ret_name = (struct jsl_http__str){name.p, name.len - n - 1};
-	return true;
-}
-
 struct jsl_bytes jsl_http_host(const struct jsl_http_req *req)
 {
 	const struct jsl_http__head *head = &req->head;
@@ -146,23 +131,6 @@ struct jsl_bytes jsl_http_raw_segment(const struct jsl_http_req *req)
 bool jsl_http_is_call(const struct jsl_http_req *req)
 {
 	return req->is_call;
-}
-
-bool jsl_http_is_tls(const struct jsl_http_req *req)
-{
-	return req->conn->ssl != NULL;
-}
-
-const char *jsl_http_client_ip(const struct jsl_http_req *req)
-{
-	char *text = req->conn->from_ip;
-
-	if (text[0] == '\0') {
-		(void)jsl_addr_str(&req->conn->from, text);
-		*strrchr(text, ':') = '\0';
-		text[strcspn(text, "]")] = '\0';
-	}
-	return text[0] == '[' ? text + 1 : text;
 }
 
 bool jsl_http_has_query(const struct jsl_http_req *req)

@@ -7,7 +7,7 @@
  * check of its Host. If it claims the request, it decides in place of the checks of the
  * Origin and the credential. Calls get half of the connections and buffers (ledger.h).
  *
- * With a domain, the host NAME.DOMAIN has no route but the one that has_hosts. NAME is
+ * A host of foreign code has no route but the one that has_hosts. The host's name is
  * the segment, and the whole path is the suffix. On every other host, a browser must not
  * take the answer to a call for the server's own page. So that answer is in a sandbox.
  *
@@ -77,7 +77,7 @@ struct jsl_bytes jsl_http_raw_segment(const struct jsl_http_req *req);
 /** The host of the request with its port (borrowed). It may be empty. */
 struct jsl_bytes jsl_http_host(const struct jsl_http_req *req);
 
-/** True if the host is below the domain. */
+/** True if the host belongs to foreign code. */
 bool jsl_http_has_own_host(const struct jsl_http_req *req);
 
 /** True if a browser sends @req for another site, and that site is not in the origins. */
@@ -86,10 +86,6 @@ bool jsl_http_is_foreign(const struct jsl_http_req *req);
 /* ---- for handlers ---- */
 
 bool jsl_http_is_call(const struct jsl_http_req *req);
-bool jsl_http_is_tls(const struct jsl_http_req *req);
-
-/** The address of the client without its port (borrowed). */
-const char *jsl_http_client_ip(const struct jsl_http_req *req);
 
 /** True if the target has a "?", even if the query is empty. */
 bool jsl_http_has_query(const struct jsl_http_req *req);

@@ -101,7 +101,8 @@ static int take_head(struct jsl_http__conn *c, size_t len)
 		req->head = (struct jsl_http__head){0};
 		return 400;
 	}
-	jsl_http__match(&c->http->rules, &req->head, &c->last_key, &req->match);
+	jsl_http__match(&c->http->rules, &req->head, jsl_http_is_from_proxy(req),
+			&c->last_key, &req->match);
 	req->body = jsl_http__body_start(&req->head, req->match.body_max);
 	return 0;
 }

@@ -71,6 +71,9 @@ typedef void (*jsl_http_refuse_fn)(struct jsl_http_req *req, int status,
 typedef bool (*jsl_http_gate_fn)(void *arg, const struct jsl_http_req *req,
 				 struct jsl_http_pass *ret_pass);
 
+/** True if the host @name, without a port or a final dot, belongs to foreign code. */
+typedef bool (*jsl_http_host_fn)(void *arg, struct jsl_bytes name, bool from_proxy);
+
 enum jsl_http_method {
 	JSL_HTTP_GET, /* and HEAD */
 	JSL_HTTP_POST,
@@ -140,7 +143,7 @@ struct jsl_http_route {
 	const char *bearer_header; /* has the token or key in place of Authorization */
 	bool is_probe;		   /* without a body, it counts for no bound of a key */
 	jsl_http_gate_fn gate;	   /* NULL: no request is a call */
-	bool has_hosts; /* it gets all requests for hosts below the server's domain */
+	bool has_hosts; /* it gets all requests for the hosts of foreign code */
 };
 
 struct jsl_http_opts {
@@ -169,7 +172,10 @@ struct jsl_http_opts {
 	struct jsl_ledger *ledger;  /* borrowed; outlives the server. NULL: its own */
 	char *const *origins; /* copied: other sites whose pages may send requests */
 	size_t n_origins;
-	const char *domain; /* copied: for the route that has_hosts; NULL: none */
+	jsl_http_host_fn is_call_host; /* NULL: all hosts are the server's own */
+	void *host_arg;
+	char *const *proxies; /* copied: trusted addresses and networks; see proxy.h */
+	size_t n_proxies;
 };
 
 #define JSL_HTTP_OPTS_INIT                            \

@@ -12,6 +12,7 @@
  *	route.c     the route of a request, and who may use it
  *	request.c   a request as its handler sees it
  *	call.c      requests that foreign code answers
+ *	proxy.c     the client behind a reverse proxy
  *	reply.c     answers
  *	refusal.c   the server's own answers
  *	ledger.c    what each client holds
@@ -24,7 +25,9 @@
 
 #include "app/http/call.h"
 #include "app/http/parser.h"
+#include "app/http/proxy.h"
 #include "base/list.h"
+#include "base/subnet.h"
 
 #define JSL_HTTP__READ_BYTES	(64u << 10) /* at a time; more than a record of TLS */
 #define JSL_HTTP__LINGERING_MAX 64	    /* connections at once */
@@ -40,7 +43,10 @@ struct jsl_http__rules {
 	jsl_http_key_fn judge_key;
 	jsl_http_has_key_fn has_key;
 	void *key_arg;
-	char *domain;			     /* owned; NULL: none */
+	jsl_http_host_fn is_call_host;
+	void *host_arg;
+	struct jsl_subnet proxies[JSL_HTTP_PROXIES_MAX];
+	size_t n_proxies;
 	char *origins[JSL_HTTP_ORIGINS_MAX]; /* owned */
 	size_t n_origins;
 };
@@ -64,7 +70,7 @@ struct jsl_http__route_match {
 	uint64_t body_max;
 	const char *origin; /* the one of the rules that the request has, or NULL */
 	unsigned int token; /* the position of the client's token, from 1; 0: none */
-	bool has_own_host;  /* its host is below the domain */
+	bool has_own_host;  /* its host belongs to foreign code */
 	bool host_ok, origin_ok;
 	int credential_status; /* of the refusal, if the route needs a credential; or 0 */
 	bool is_known;	       /* the request is charged to an account */
@@ -237,7 +243,7 @@ int jsl_http__send(struct jsl_http__conn *c);
 
 /** Find the route of a request, and the facts about its client. This refuses nothing. */
 void jsl_http__match(const struct jsl_http__rules *rules,
-		     const struct jsl_http__head *head,
+		     const struct jsl_http__head *head, bool from_proxy,
 		     struct jsl_http__last_key *last_key,
 		     struct jsl_http__route_match *m);
 
@@ -253,11 +259,13 @@ int jsl_http__check_body(const struct jsl_http__head *head,
 /** The value of a header, or NULL. Borrowed. */
 const char *jsl_http__header(const struct jsl_http__head *head, const char *name);
 
-/* ---- call.c and bounds.c ---- */
+/* ---- proxy.c ---- */
 
-/** True if @host is *@ret_name, a dot and @domain. */
-bool jsl_http__is_below_domain(const char *domain, struct jsl_http__str host,
-			       struct jsl_http__str *ret_name);
+/** Returns 0 or -EINVAL. */
+int jsl_http__set_proxies(struct jsl_http__rules *rules,
+			  const struct jsl_http_opts *opts);
+
+/* ---- bounds.c ---- */
 
 /** As jsl_http_may_take() for one more call, with @calls_max of its pass. */
 bool jsl_http__may_call(struct jsl_http_req *req, uint32_t calls_max,

@@ -90,11 +90,20 @@ static void find_route(const struct jsl_http__rules *rules,
 
 /* A target without a path has no route on such a host either. */
 static bool find_host(const struct jsl_http__rules *rules,
-		      const struct jsl_http__head *head, struct jsl_http__route_match *m)
+		      const struct jsl_http__head *head, bool from_proxy,
+		      struct jsl_http__route_match *m)
 {
-	if (rules->domain == NULL || head->n_host == 0 ||
-	    !jsl_http__is_below_domain(rules->domain, head->host, &m->segment))
+	struct jsl_http__str name;
+
+	if (rules->is_call_host == NULL || head->n_host == 0)
 		return false;
+	name = jsl_http__host_name(head->host);
+	if (name.len > 0 && name.p[name.len - 1] == '.')
+		name.len--;
+	if (!rules->is_call_host(rules->host_arg, (struct jsl_bytes){name.p, name.len},
+				 from_proxy))
+		return false;
+	m->segment = name;
 	for (size_t i = 0; i < rules->n_routes && m->route == NULL; i++)
 		if (rules->routes[i].has_hosts && head->path[0] == '/')
 			m->route = &rules->routes[i];
@@ -304,11 +313,11 @@ static bool is_streamed(const struct jsl_http_streams *streams,
 }
 
 void jsl_http__match(const struct jsl_http__rules *rules,
-		     const struct jsl_http__head *head,
+		     const struct jsl_http__head *head, bool from_proxy,
 		     struct jsl_http__last_key *last_key, struct jsl_http__route_match *m)
 {
 	*m = (struct jsl_http__route_match){.body_max = rules->body_max};
-	m->has_own_host = find_host(rules, head, m);
+	m->has_own_host = find_host(rules, head, from_proxy, m);
 	if (!m->has_own_host)
 		find_route(rules, head, m);
 	m->origin_ok = origin_ok(rules, head, m);

@@ -209,11 +209,11 @@ static int set_rules(struct jsl_http *h, const struct jsl_http_opts *opts)
 		.judge_key = opts->judge_key,
 		.has_key = opts->has_key,
 		.key_arg = opts->key_arg,
+		.is_call_host = opts->is_call_host,
+		.host_arg = opts->host_arg,
 	};
-	if (opts->domain != NULL && jsl_http_check_domain(opts->domain) != NULL)
+	if (jsl_http__set_proxies(&h->rules, opts) < 0)
 		return -EINVAL;
-	if (copy(&h->rules.domain, opts->domain) < 0)
-		return -ENOMEM;
 	return set_origins(&h->rules, opts);
 }
 
@@ -326,7 +326,6 @@ void jsl_http_free(struct jsl_http *h)
 	jsl_http__tls_drop(h);
 	for (size_t i = 0; i < h->rules.n_origins; i++)
 		free(h->rules.origins[i]);
-	free(h->rules.domain);
 	free(h->tls_cert);
 	free(h->tls_key);
 	free(h->token_file);

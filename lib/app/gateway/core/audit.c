@@ -14,10 +14,13 @@
 #include "app/gateway/core/auth.h"
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/json.h"
+#include "app/http/proxy.h"
 #include "app/store/model/settings.h"
 #include "base/cleanup.h"
 #include "base/log.h"
 #include "base/util.h"
+
+#define ADDRESS_MAX (JSL_ADDR_STR_MAX + sizeof(" for ") + JSL_ADDR_STR_MAX)
 
 /* A change whose outcome is not known yet. All zero: the outcome has arrived. */
 struct audit {
@@ -28,15 +31,26 @@ struct audit {
 	jsl_exchange_fn on_reply, on_refusal; /* of the caller */
 };
 
+static void describe_address(const struct jsl_http_req *req, char ret_text[ADDRESS_MAX])
+{
+	struct jsl_addr from = jsl_http_client(req);
+	struct jsl_http_original original;
+
+	jsl_addr_str(&from, ret_text);
+	if (!jsl_http_is_forwarded(req))
+		return;
+	jsl_http_original(req, &original);
+	strcpy(stpcpy(ret_text + strlen(ret_text), " for "), original.ip);
+}
+
 void jsl_audit_client(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		      char ret_text[JSL_GATEWAY__CLIENT_MAX])
 {
 	const Store__ApiKey *key = jsl_auth_key(g, req);
-	struct jsl_addr from = jsl_http_client(req);
 	size_t size = JSL_GATEWAY__CLIENT_MAX;
-	char addr[JSL_ADDR_STR_MAX];
+	char addr[ADDRESS_MAX];
 
-	jsl_addr_str(&from, addr);
+	describe_address(req, addr);
 	if (key != NULL)
 		snprintf(ret_text, size, "the key %.64s from %s", key->name, addr);
 	else if (jsl_http_key(req) != NULL)

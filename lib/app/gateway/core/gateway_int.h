@@ -30,7 +30,7 @@ struct jsl_sampler;
 
 #define JSL_GATEWAY__CHANGES_MAX 8
 #define JSL_GATEWAY__CHANGE_MAX	 300 /* bytes of its line, with a host name of 253 */
-#define JSL_GATEWAY__CLIENT_MAX	 160 /* bytes that describe a client in the log */
+#define JSL_GATEWAY__CLIENT_MAX	 224 /* bytes that describe a client in the log */
 
 /* A request to change the voters, until the cluster has answered. */
 struct jsl_gateway__change {
@@ -76,6 +76,8 @@ struct jsl_gateway {
 	struct jsl_list exchanges; /* of struct jsl_exchange */
 	bool draining;
 	char *functions_domain;	      /* owned; NULL: none */
+	char *name;		      /* owned: its address as "NAME:PORT", or NULL */
+	struct jsl_conf_list origins; /* owned */
 	struct jsl_conf_list network; /* owned */
 	struct jsl_counts counts;
 	struct jsl_history *history;

@@ -8,6 +8,7 @@
 
 #include "app/gateway/core/audit.h"
 #include "app/gateway/functions/deploy.h"
+#include "app/gateway/functions/domains.h"
 #include "app/gateway/functions/functions.h"
 #include "app/gateway/functions/named_function.h"
 #include "app/gateway/functions/release.h"
@@ -357,6 +358,7 @@ static bool read_request(struct jsl_exchange *x, struct jsl_reader *r,
 	if (!check_entry(r, request) ||
 	    (r->resets == NULL && !check_complete(r, request)) ||
 	    !check_query(r, jsl_http_query(x->req)) ||
+	    !jsl_function_check_domains(x->gateway, r, request->domains) ||
 	    !check_network(x->gateway, r, request->network))
 		return false;
 	d->request = jsl_request_pack(r, request);

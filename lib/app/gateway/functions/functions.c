@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "app/gateway/core/audit.h"
+#include "app/gateway/functions/domains.h"
 #include "app/gateway/functions/function_counts.h"
 #include "app/gateway/functions/functions.h"
 #include "app/gateway/functions/named_function.h"
@@ -109,7 +110,8 @@ void jsl_api_post_function(struct jsl_exchange *x, struct jsl_reader *r)
 
 /* ---- reading and deleting ---- */
 
-static void add_warnings(json_t **o, const Store__FunctionView *view)
+static void add_warnings(const struct jsl_gateway *g, json_t **o,
+			 const Store__FunctionView *view)
 {
 	json_auto_t *warnings = json_array();
 
@@ -120,6 +122,7 @@ static void add_warnings(json_t **o, const Store__FunctionView *view)
 				json_sprintf(
 					"the JVM ignores the environment variable %s; %s",
 					view->env[i], JSL_VARIABLES_USE_OPTIONS));
+	jsl_function_warn_of_domains(g, view, &warnings);
 	if (warnings == NULL || json_array_size(warnings) > 0)
 		jsl_json_set(o, "warnings", json_incref(warnings));
 }
@@ -139,7 +142,7 @@ json_t *jsl_function_describe(const struct jsl_exchange *x,
 	if (view->endpoint != NULL && view->endpoint->application != NULL &&
 	    x->gateway->applications.enabled)
 		jsl_json_set(&o, "application", json_true());
-	add_warnings(&o, view);
+	add_warnings(x->gateway, &o, view);
 	return o;
 }
 

@@ -7,11 +7,11 @@
 #include "config.h"
 
 #include <assert.h>
-#include <ctype.h>
 #include <string.h>
 
 #include "app/gateway/core/auth.h"
 #include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/hosts.h"
 #include "base/clock.h"
 
 static const struct jsl_http_pass bad_name = JSL_HTTP_REFUSAL(
@@ -37,6 +37,10 @@ static const struct jsl_http_pass student = JSL_HTTP_REFUSAL(
 	"solution with POST /jobs");
 static const struct jsl_http_pass not_found =
 	JSL_HTTP_REFUSAL(404, "not_found", "there is no such function or version");
+static const struct jsl_http_pass unknown_host = JSL_HTTP_REFUSAL(
+	404, "not_found",
+	"no function has this host name; add it to a function with --domain, or to "
+	"origins in jsl.conf if it is a name of the gateway");
 static const struct jsl_http_pass unchecked_key =
 	JSL_HTTP_REFUSAL(503, "no_leader", "the key cannot be checked without a leader");
 static const struct jsl_http_pass unchecked = JSL_HTTP_REFUSAL(
@@ -44,11 +48,10 @@ static const struct jsl_http_pass unchecked = JSL_HTTP_REFUSAL(
 
 /* ---- names ---- */
 
-/* Clients escape the "@" in a path, and may write a host in any case. */
+/* Clients escape the "@" in a path. */
 static bool read_name(const struct jsl_http_req *req, struct jsl_access *a)
 {
 	struct jsl_bytes raw = jsl_http_raw_segment(req);
-	bool is_host = jsl_http_has_own_host(req);
 	const unsigned char *p = raw.data;
 	size_t n = 0;
 
@@ -57,12 +60,10 @@ static bool read_name(const struct jsl_http_req *req, struct jsl_access *a)
 
 		if (n == sizeof(a->name) - 1)
 			return false;
-		a->name[n++] = (char)(is_at ? '@' : is_host ? tolower(p[i]) : p[i]);
+		a->name[n++] = (char)(is_at ? '@' : p[i]);
 		i += is_at ? 2 : 0;
 	}
 	a->name[n] = '\0';
-	if (is_host)
-		return jsl_http_is_label((struct jsl_bytes){a->name, n});
 	return jsl_fields_function(a->name, &a->qualifier);
 }
 
@@ -200,14 +201,29 @@ static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		a->pass.calls_max = a->key->calls;
 }
 
+static void judge_host(const struct jsl_gateway *g, const struct jsl_http_req *req,
+		       struct jsl_access *a)
+{
+	struct jsl_bytes host = jsl_http_raw_segment(req);
+
+	if (jsl_hosts_resolve(g, host, a->name, &a->qualifier))
+		judge(g, req, a);
+	else if (jsl_hosts_reserved_by(g, host) != NULL)
+		a->pass = not_found;
+	else
+		a->pass = knows_all(g) ? unknown_host : unchecked;
+}
+
 void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		      struct jsl_access *ret_access)
 {
 	*ret_access = (struct jsl_access){.key = jsl_auth_key(g, req)};
-	if (read_name(req, ret_access))
+	if (jsl_http_has_own_host(req))
+		judge_host(g, req, ret_access);
+	else if (read_name(req, ret_access))
 		judge(g, req, ret_access);
 	else
-		ret_access->pass = jsl_http_has_own_host(req) ? not_found : bad_name;
+		ret_access->pass = bad_name;
 }
 
 void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_req *req,

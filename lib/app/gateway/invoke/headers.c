@@ -16,6 +16,7 @@
 #include "app/gateway/core/auth.h"
 #include "app/gateway/invoke/headers.h"
 #include "app/gateway/parse/fields.h"
+#include "app/http/proxy.h"
 #include "base/util.h"
 
 /* ---- lists of names. A final "*" stands for any rest. ---- */
@@ -26,8 +27,18 @@ static const char *const hop_by_hop[] = {
 	"Trailer",    "Transfer-Encoding", "Upgrade",	 NULL};
 
 /* The gateway acts on these, or sets them itself. */
-static const char *const never_in[] = {
-	"Expect", "Forwarded", "Host", "HTTP2-Settings", "JSL-*", "X-Forwarded-*", NULL};
+static const char *const never_in[] = {"Expect",
+				       "Forwarded",
+				       "Host",
+				       "HTTP2-Settings",
+				       "JSL-*",
+				       "X-Forwarded-For",
+				       "X-Forwarded-Host",
+				       "X-Forwarded-Prefix",
+				       "X-Forwarded-Proto",
+				       NULL};
+
+static const char *const only_from_proxy[] = {"X-Forwarded-*", NULL};
 
 /* The gateway sets these itself, or a proxy would take them for orders. */
 static const char *const never_out[] = {
@@ -154,13 +165,15 @@ static void note_option(void *arg, const char *name, const char *value)
 
 /*
  * The cookies of the gateway's host belong to a proxy or to other applications. So does
- * an Authorization that is no key, unless the function is public.
+ * an Authorization that is no key, unless the function has a login of its own.
  */
 static bool passes_in(struct copying *to, const char *name, const char *value)
 {
 	if (is_in(hop_by_hop, name) || is_in(never_in, name))
 		return false;
-	if (strcasecmp(name, "Authorization") == 0 && !to->in->is_public)
+	if (is_in(only_from_proxy, name) && !jsl_http_is_from_proxy(to->req))
+		return false;
+	if (strcasecmp(name, "Authorization") == 0 && !to->in->with_authorization)
 		return false;
 	if (strcasecmp(name, "Cookie") == 0 && !jsl_http_has_own_host(to->req))
 		return false;
@@ -178,26 +191,38 @@ static void copy_header(void *arg, const char *name, const char *value)
 		put_pair(arg, name, bytes_of(value));
 }
 
-static void put_client(struct copying *to)
+static void put_client(struct copying *to, const struct jsl_http_original *original)
 {
 	struct jsl_bytes host = jsl_http_host(to->req);
 
 	if (host.len > 0 && !has_secret(to->req, host)) {
 		put_pair(to, "Host", host);
-		put_pair(to, "X-Forwarded-Host", host);
+		if (original->host.data == host.data ||
+		    !has_secret(to->req, original->host))
+			put_pair(to, "X-Forwarded-Host", original->host);
 	}
-	put_pair(to, "X-Forwarded-For", bytes_of(jsl_http_client_ip(to->req)));
+	put_pair(to, "X-Forwarded-For", bytes_of(original->ip));
 	put_pair(to, "X-Forwarded-Proto",
-		 bytes_of(jsl_http_is_tls(to->req) ? "https" : "http"));
+		 bytes_of(original->is_https ? "https" : "http"));
+}
+
+static void put_prefix(struct copying *to, struct jsl_bytes of_proxy)
+{
+	to->end = stpcpy(to->end, "X-Forwarded-Prefix") + 1;
+	if (of_proxy.len > 0 && !has_secret(to->req, of_proxy))
+		to->end = mempcpy(to->end, of_proxy.data, of_proxy.len);
+	to->end = stpcpy(to->end, to->in->prefix) + 1;
 }
 
 size_t jsl_headers_in(const struct jsl_http_req *req, const struct jsl_headers_in *in,
 		      char ret_pairs[JSL_HEADERS_IN_MAX])
 {
 	struct copying to = {.req = req, .in = in, .end = ret_pairs};
+	struct jsl_http_original original;
 	char length[JSL_DECIMAL_MAX];
 
-	put_client(&to);
+	jsl_http_original(req, &original);
+	put_client(&to, &original);
 	if (in->instead == NULL) {
 		jsl_http_headers(req, note_framing, &to);
 		jsl_http_headers(req, copy_header, &to);
@@ -208,7 +233,7 @@ size_t jsl_headers_in(const struct jsl_http_req *req, const struct jsl_headers_i
 		(void)jsl_decimal(in->body_len, length);
 		put_pair(&to, "Content-Length", bytes_of(length));
 	}
-	put_pair(&to, "X-Forwarded-Prefix", bytes_of(in->prefix));
+	put_prefix(&to, original.prefix);
 	put_pair(&to, "JSL-Request-Id", bytes_of(in->request_id));
 	if (in->key_name != NULL)
 		put_pair(&to, "JSL-Key", bytes_of(in->key_name));

@@ -18,9 +18,9 @@
 
 struct jsl_headers_in {
 	const char *request_id;
-	const char *key_name; /* of the caller, or NULL */
-	const char *prefix;   /* of the path, which the handler does not see; or "" */
-	bool is_public;
+	const char *key_name;	 /* of the caller, or NULL */
+	const char *prefix;	 /* of the path, which the handler does not see; or "" */
+	bool with_authorization; /* a public function or a server; both need `hosting` */
 	size_t body_len;
 	/* Names and values up to a NULL, in place of the client's headers; or NULL. */
 	const char *const *instead;

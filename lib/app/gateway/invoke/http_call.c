@@ -157,7 +157,8 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 		.request_id = x->request_id,
 		.key_name = a->key != NULL ? a->key->name : NULL,
 		.prefix = prefix,
-		.is_public = jsl_endpoint_is_public(a->endpoint),
+		.with_authorization =
+			jsl_endpoint_is_public(a->endpoint) || a->endpoint->server,
 		.body_len = call.body.len,
 	};
 

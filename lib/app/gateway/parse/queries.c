@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "app/gateway/parse/fields.h"
+#include "app/store/model/domains.h"
 
 #define LABEL .is_ok = jsl_fields_is_label, .rule = JSL_FIELDS_LABEL_RULE
 
@@ -81,5 +82,11 @@ const struct jsl_field jsl_fields_rollback[] = {
 
 const struct jsl_field jsl_fields_rollout[] = {
 	{"since", .kind = JSL_FIELD_NUMBER, .max = INT64_MAX},
+	{0},
+};
+
+const struct jsl_field jsl_fields_known_host[] = {
+	{"domain", .kind = JSL_FIELD_TEXT, .member = "name", .is_ok = jsl_domain_is_host,
+	 .rule = "a full host name in lower case"},
 	{0},
 };

@@ -119,6 +119,11 @@ const Store__Endpoint *jsl_catalog_find_domain(const struct jsl_catalog *c,
 	return NULL;
 }
 
+bool jsl_catalog_has_domains(const struct jsl_catalog *c)
+{
+	return c->by_domain.n > 0;
+}
+
 const Store__Endpoint *jsl_catalog_get(const struct jsl_catalog *c, uint64_t number)
 {
 	const struct entry *entry = jsl_order_get(&c->by_number, number);

@@ -35,6 +35,8 @@ const Store__Endpoint *jsl_catalog_select(const struct jsl_catalog *c, const cha
 /** The newest endpoint of the function that has the custom domain @host, or NULL. */
 const Store__Endpoint *jsl_catalog_find_domain(const struct jsl_catalog *c,
 					       const char *host);
+/** True if any function has a custom domain. */
+bool jsl_catalog_has_domains(const struct jsl_catalog *c);
 /** The endpoint with @number, or NULL. */
 const Store__Endpoint *jsl_catalog_get(const struct jsl_catalog *c, uint64_t number);
 /** The endpoint with the lowest number above @number, or NULL. Begin with 0. */

@@ -49,6 +49,11 @@ static const char *check_host(const char *text, size_t len)
 	return check_name(text, len);
 }
 
+bool jsl_domain_is_host(const char *text)
+{
+	return check_host(text, strlen(text)) == NULL;
+}
+
 static bool is_wildcard(const char *text)
 {
 	return strncmp(text, WILDCARD, strlen(WILDCARD)) == 0;

@@ -17,6 +17,9 @@
 const char *jsl_domain_refusal(const char *text);
 const char *jsl_domain_grant_refusal(const char *text);
 
+/** True if @text is a valid domain without an alias. */
+bool jsl_domain_is_host(const char *text);
+
 /** The length of the host in @domain, for "%.*s". */
 int jsl_domain_host_len(const char *domain);
 
