@@ -21,7 +21,7 @@ lib/wire             | base legacy journal request                 | libc protob
 lib/io/writer        | base io                                     | libc
 lib/io               | base journal                                | libc event openssl
 lib/runner/box       | base                                        | libc seccomp
-lib/runner           | base io runner                              | libc event
+lib/runner           | base request io runner                      | libc event
 lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
 lib/app/files        | base                                        | pure protobuf
 lib/app/store        | base files                                  | pure protobuf

@@ -34,7 +34,7 @@ struct box_opts {
 	uint64_t disk_bytes; /* of /tmp */
 	uint64_t inodes;
 	uint64_t processes; /* includes the threads of the JVM itself */
-	uint64_t files;	    /* only for an application */
+	uint64_t files;	    /* only for an application, or a server with streams */
 	uint64_t data_bytes;
 	uint64_t rss_bytes; /* of all processes together */
 	long cores;

@@ -50,7 +50,7 @@ enum {
 #define JSL_BOX_LISTEN	"listen=" /* with sockets; and then "ADDRESS:PORT" of IPv4 */
 
 #define JSL_BOX_APPLICATION "application" /* see box_opts.application */
-#define JSL_BOX_OPEN_FILES  "files="	  /* with application; and then its limit */
+#define JSL_BOX_OPEN_FILES  "files="	  /* and the limit, if it is known at the start */
 
 #define JSL_BOX_VARIABLES_MAX 64
 #define JSL_BOX_LISTENERS_MAX 32
@@ -124,7 +124,7 @@ enum jsl_box_limit {
 #define JSL_BOX_LOCKS_MAX    4096 /* locked ranges of files */
 
 #define JSL_BOX_FILES	  256  /* open files of a process; a JVM needs about ten */
-#define JSL_BOX_FILES_MAX 1792 /* the most that jsl_box_room.files may ask for */
+#define JSL_BOX_FILES_MAX 1792 /* the most that jsl_box_room.files may add to files= */
 #define JSL_BOX_BACKLOG	  128  /* connections to a destination that wait for the runner */
 
 /**
@@ -206,8 +206,9 @@ static inline ssize_t jsl_box_send(int control_fd, const struct jsl_box_message 
  */
 struct jsl_box_gauges {
 	/* from the runner */
-	uint64_t ends;	/* 0 during the start; then it grows with each end of a call */
-	uint64_t calls; /* that run now */
+	uint64_t ends;	  /* 0 during the start; then it grows with each end of a call */
+	uint64_t calls;	  /* that run now */
+	uint64_t streams; /* calls during which only its weight limits the CPU time */
 	/* from jsl-box */
 	uint64_t memory_bytes; /* private pages and files */
 	uint64_t peak_bytes;

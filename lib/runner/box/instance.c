@@ -107,14 +107,14 @@ static bool stays_frozen(struct box_instance *in, const struct box_opts *o, pid_
 /**
  * The CPU time counts from the end of the last call, and for at most a minute of idle
  * time. That includes a frozen box, where the checks of jsl-box would add up to the
- * limit.
+ * limit. It does not count while a stream is open (W19).
  */
 static void renew_cpu_time(struct box_instance *in, const struct box_look *look)
 {
 	uint64_t ends = jsl_box_gauge(&in->gauges->ends);
 	bool idle = jsl_box_gauge(&in->gauges->calls) == 0;
 
-	if (ends != in->ends ||
+	if (ends != in->ends || jsl_box_gauge(&in->gauges->streams) > 0 ||
 	    (idle && look->now_us - in->mark.now_us >= IDLE_PERIOD_US)) {
 		in->ends = ends;
 		in->mark = *look;

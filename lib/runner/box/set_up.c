@@ -150,7 +150,7 @@ static void set_limits(const struct box_opts *o)
 		return;
 	}
 	/* box_fix_limits() lowers these hard limits before any submitted code runs. */
-	set_own_limit(RLIMIT_NOFILE, JSL_BOX_FILES, JSL_BOX_FILES_MAX);
+	set_own_limit(RLIMIT_NOFILE, JSL_BOX_FILES, o->files + JSL_BOX_FILES_MAX);
 	set_own_limit(RLIMIT_DATA, o->data_bytes, RLIM_INFINITY);
 	if (o->sandbox) /* otherwise it would limit all processes of the host's user */
 		set_own_limit(RLIMIT_NPROC, o->processes, RLIM_INFINITY);

@@ -13,33 +13,72 @@
 #include "base/util.h"
 #include "runner/instance/calls.h"
 
-enum { INDEX_BITS = 9 };
+enum { INDEX_BITS = 17, INDEX_MASK = (1 << INDEX_BITS) - 1 };
 
-_Static_assert(JSL_INSTANCE_CONCURRENCY_MAX + JSL_INSTANCE_AHEAD_MAX <= 1 << INDEX_BITS,
+_Static_assert(JSL_INSTANCE_CONCURRENCY_MAX + JSL_INSTANCE_AHEAD_MAX +
+			       JSL_INSTANCE_STREAMS_MAX <=
+		       1 << INDEX_BITS,
 	       "an id has room for each index");
+
+const struct jsl_call_result jsl_runner__call_no_memory = {
+	.status = JSL_STATUS_INTERNAL,
+	.message = "The worker is out of memory",
+	.detail = "",
+};
+
+static uint32_t attached_max(const struct jsl_runner__calls *c)
+{
+	return c->concurrency + JSL_INSTANCE_AHEAD_MAX;
+}
+
+static int add_unused(struct jsl_runner__calls *c)
+{
+	struct jsl_runner__call *call;
+
+	if (c->n_all == c->capacity) {
+		uint32_t capacity = (uint32_t)jsl_max(2 * c->capacity, attached_max(c));
+		void *all =
+			reallocarray(c->all, capacity, sizeof(struct jsl_runner__call *));
+
+		if (all == NULL)
+			return -ENOMEM;
+		c->all = all;
+		c->capacity = capacity;
+	}
+	call = calloc(1, sizeof(*call));
+	if (call == NULL)
+		return -ENOMEM;
+	call->id = c->n_all;
+	c->all[c->n_all++] = call;
+	jsl_list_push_back(&c->unused, &call->link);
+	return 0;
+}
 
 int jsl_runner__calls_init(struct jsl_runner__calls *c, uint32_t concurrency,
 			   uint64_t wall_ms)
 {
+	int err = 0;
+
 	assert(concurrency > 0 && concurrency <= JSL_INSTANCE_CONCURRENCY_MAX);
 	*c = (struct jsl_runner__calls){.concurrency = concurrency,
 					.wall_us = wall_ms * 1000};
 	jsl_list_init(&c->unused);
 	jsl_list_init(&c->running);
 	jsl_list_init(&c->ahead);
+	jsl_list_init(&c->streaming);
+	jsl_list_init(&c->placeless);
 	jsl_list_init(&c->due);
-	c->all = calloc(concurrency + JSL_INSTANCE_AHEAD_MAX, sizeof(*c->all));
-	if (c->all == NULL)
-		return -ENOMEM;
-	while (c->n_all < concurrency + JSL_INSTANCE_AHEAD_MAX)
-		jsl_list_push_back(&c->unused, &c->all[c->n_all++].link);
-	return 0;
+	while (err == 0 && c->n_all < attached_max(c))
+		err = add_unused(c);
+	return err;
 }
 
 void jsl_runner__calls_deinit(struct jsl_runner__calls *c)
 {
-	for (uint32_t i = 0; i < c->n_all; i++)
-		free(c->all[i].held);
+	for (uint32_t i = 0; i < c->n_all; i++) {
+		free(c->all[i]->held);
+		free(c->all[i]);
+	}
 	free(c->all);
 }
 
@@ -50,6 +89,12 @@ static struct jsl_runner__call *first(const struct jsl_list *list)
 		       : jsl_container_of(list->next, struct jsl_runner__call, link);
 }
 
+static void move(struct jsl_runner__call *call, struct jsl_list *to)
+{
+	jsl_list_remove(&call->link);
+	jsl_list_push_back(to, &call->link);
+}
+
 static void take_place(struct jsl_runner__calls *c, struct jsl_runner__call *call,
 		       uint64_t now_us)
 {
@@ -57,8 +102,7 @@ static void take_place(struct jsl_runner__calls *c, struct jsl_runner__call *cal
 	c->n_places++;
 	call->place = JSL_PLACE_RUNNING;
 	call->since_us = now_us;
-	jsl_list_remove(&call->link);
-	jsl_list_push_back(&c->running, &call->link);
+	move(call, call->streamed != NULL ? &c->streaming : &c->running);
 }
 
 struct jsl_runner__call *jsl_runner__calls_open(struct jsl_runner__calls *c, void *tag,
@@ -66,9 +110,11 @@ struct jsl_runner__call *jsl_runner__calls_open(struct jsl_runner__calls *c, voi
 {
 	struct jsl_runner__call *call = first(&c->unused);
 
-	if (call == NULL)
+	if (call == NULL || c->n_attached == attached_max(c))
 		return NULL;
-	call->id = ++c->serial << INDEX_BITS | (uint32_t)(call - c->all);
+	c->n_attached++;
+	call->id = ++c->serial << INDEX_BITS | (call->id & INDEX_MASK);
+	call->has_begun = call->is_detached = call->is_cancelled = false;
 	call->state = JSL_CALL_OPEN;
 	call->tag = tag;
 	call->start_by_us = 0;
@@ -79,27 +125,25 @@ struct jsl_runner__call *jsl_runner__calls_open(struct jsl_runner__calls *c, voi
 	call->place = JSL_PLACE_AHEAD;
 	call->since_us = now_us;
 	call->start_by_us = now_us + JSL_INSTANCE_AHEAD_MS * 1000;
-	jsl_list_remove(&call->link);
-	jsl_list_push_back(&c->ahead, &call->link);
+	move(call, &c->ahead);
 	return call;
 }
 
 struct jsl_runner__call *jsl_runner__calls_find(struct jsl_runner__calls *c, uint32_t id)
 {
-	uint32_t index = id & ((1u << INDEX_BITS) - 1);
+	uint32_t index = id & INDEX_MASK;
 
-	if (index >= c->n_all || c->all[index].id != id ||
-	    c->all[index].place == JSL_PLACE_NONE)
+	if (index >= c->n_all || c->all[index]->id != id ||
+	    c->all[index]->place == JSL_PLACE_NONE)
 		return NULL;
-	return &c->all[index];
+	return c->all[index];
 }
 
 static void make_due(struct jsl_runner__calls *c, struct jsl_runner__call *call)
 {
 	assert(call->state == JSL_CALL_OPEN);
 	call->state = JSL_CALL_DUE;
-	jsl_list_remove(&call->link);
-	jsl_list_push_back(&c->due, &call->link);
+	move(call, &c->due);
 }
 
 void jsl_runner__calls_settle(struct jsl_runner__calls *c, struct jsl_runner__call *call,
@@ -124,26 +168,80 @@ void jsl_runner__calls_give_back(struct jsl_runner__calls *c,
 
 static void reuse_if_done(struct jsl_runner__calls *c, struct jsl_runner__call *call)
 {
-	if (call->state == JSL_CALL_TOLD && call->place == JSL_PLACE_NONE)
-		jsl_list_push_front(&c->unused, &call->link);
+	if (call->state != JSL_CALL_TOLD || call->place != JSL_PLACE_NONE)
+		return;
+	if (call->is_detached)
+		c->n_detached--;
+	else
+		c->n_attached--;
+	jsl_list_push_front(&c->unused, &call->link);
+}
+
+static void free_place(struct jsl_runner__calls *c, struct jsl_runner__call *call,
+		       enum jsl_runner__place to, uint64_t now_us)
+{
+	struct jsl_runner__call *next;
+
+	c->n_places -= call->place == JSL_PLACE_RUNNING;
+	call->place = to;
+	if (call->state == JSL_CALL_OPEN)
+		move(call, &c->placeless);
+	next = first(&c->ahead);
+	if (next != NULL && c->n_places < c->concurrency)
+		take_place(c, next, now_us);
+}
+
+void jsl_runner__calls_stream(struct jsl_runner__calls *c, struct jsl_runner__call *call,
+			      struct jsl_runner__streamed *streamed)
+{
+	assert(call->state == JSL_CALL_OPEN && call->streamed == NULL);
+	call->streamed = streamed;
+	if (call->place == JSL_PLACE_RUNNING)
+		move(call, &c->streaming);
+}
+
+int jsl_runner__calls_reserve(struct jsl_runner__calls *c)
+{
+	return c->n_all > attached_max(c) + c->n_detached ? 0 : add_unused(c);
+}
+
+void jsl_runner__calls_detach(struct jsl_runner__calls *c, struct jsl_runner__call *call,
+			      uint64_t now_us)
+{
+	assert(call->streamed != NULL && call->place == JSL_PLACE_RUNNING);
+	call->is_detached = true;
+	c->n_attached--;
+	c->n_detached++;
+	assert(c->n_all >= attached_max(c) + c->n_detached);
+	free_place(c, call, JSL_PLACE_DETACHED, now_us);
 }
 
 void jsl_runner__calls_leave(struct jsl_runner__calls *c, struct jsl_runner__call *call,
 			     uint64_t now_us)
 {
-	struct jsl_runner__call *next = first(&c->ahead);
-
-	assert(call->state != JSL_CALL_OPEN && call->place != JSL_PLACE_NONE);
-	c->n_places -= call->place == JSL_PLACE_RUNNING;
-	call->place = JSL_PLACE_NONE;
+	assert(call->state != JSL_CALL_OPEN || call->streamed != NULL);
+	assert(call->place != JSL_PLACE_NONE);
+	free_place(c, call, JSL_PLACE_NONE, now_us);
 	reuse_if_done(c, call);
-	if (next != NULL && c->n_places < c->concurrency)
-		take_place(c, next, now_us);
+}
+
+/** Returns an open call that has started, or NULL. */
+static struct jsl_runner__call *any_running(const struct jsl_runner__calls *c)
+{
+	if (!jsl_list_empty(&c->running))
+		return first(&c->running);
+	return first(jsl_list_empty(&c->streaming) ? &c->placeless : &c->streaming);
+}
+
+bool jsl_runner__calls_are_running(const struct jsl_runner__calls *c)
+{
+	return any_running(c) != NULL;
 }
 
 bool jsl_runner__calls_are_stuck(const struct jsl_runner__calls *c)
 {
-	return c->n_places == c->concurrency && jsl_list_empty(&c->running);
+	return c->n_places == c->concurrency && jsl_list_empty(&c->running) &&
+	       jsl_list_empty(&c->streaming);
 }
 
 uint64_t jsl_runner__calls_deadline(const struct jsl_runner__calls *c)
@@ -178,9 +276,9 @@ void jsl_runner__calls_abort(struct jsl_runner__calls *c,
 {
 	struct jsl_runner__call *call;
 
-	while ((call = first(&c->running)) != NULL || (call = first(&c->ahead)) != NULL) {
-		if (call->offset < input_read &&
-		    (call->place == JSL_PLACE_RUNNING || c->blind))
+	while ((call = any_running(c)) != NULL || (call = first(&c->ahead)) != NULL) {
+		if (call->has_begun || (call->offset < input_read &&
+					(call->place == JSL_PLACE_RUNNING || c->blind)))
 			jsl_runner__calls_settle(c, call, failure, NULL, now_us);
 		else
 			jsl_runner__calls_give_back(c, call);
@@ -196,6 +294,7 @@ bool jsl_runner__calls_pop(struct jsl_runner__calls *c, struct jsl_runner__call 
 	jsl_list_remove(&call->link);
 	*ret_call = *call;
 	call->held = NULL;
+	call->streamed = NULL;
 	call->state = JSL_CALL_TOLD;
 	reuse_if_done(c, call);
 	return true;

@@ -10,14 +10,26 @@
  * take a place in their order. The agent writes all answers before it starts such a call,
  * and skips the call after its time to start. So a call never starts if the runner has
  * read all answers after that time, and has found no place for it.
+ *
+ * A streamed call has no deadline here; see streams.h. It can give up its place while it
+ * runs, and can stay open after the JVM has ended it.
  */
 
 #include <jsl/instance.h>
 
 #include "base/list.h"
 
+#define JSL_RUNNER__WALL_EXCEEDED "Wall time limit exceeded: %u ms"
+
+extern const struct jsl_call_result jsl_runner__call_no_memory;
+
 /** Where the JVM has a call. */
-enum jsl_runner__place { JSL_PLACE_NONE, JSL_PLACE_AHEAD, JSL_PLACE_RUNNING };
+enum jsl_runner__place {
+	JSL_PLACE_NONE,
+	JSL_PLACE_AHEAD,
+	JSL_PLACE_RUNNING,
+	JSL_PLACE_DETACHED
+};
 
 /** What the caller knows. The JVM may keep a call that is no longer open. */
 enum jsl_runner__call_state {
@@ -32,22 +44,29 @@ struct jsl_runner__call {
 	enum jsl_runner__place place;
 	enum jsl_runner__call_state state;
 	void *tag;
-	uint64_t since_us;    /* when it got its place */
-	uint64_t start_by_us; /* 0: it had a place from the beginning */
-	uint64_t offset;      /* bytes of all calls before this one */
+	uint64_t since_us;		       /* when it got its place */
+	uint64_t start_by_us;		       /* 0: it had a place from the beginning */
+	uint64_t offset;		       /* bytes of all frames before this call */
+	uint32_t flags, idle_ms;	       /* from struct jsl_call */
+	struct jsl_runner__streamed *streamed; /* NULL: it is buffered */
+	bool has_begun;			       /* the JVM has used one of its streams */
+	bool is_detached;		       /* also after the JVM has ended it */
+	bool is_cancelled;		       /* it needs no further CANCEL */
 	struct jsl_call_result result;
 	void *held; /* owned memory that the result points to; may be NULL */
 };
 
 struct jsl_runner__calls {
-	struct jsl_runner__call *all;
-	uint32_t n_all, concurrency;
-	uint32_t n_places; /* taken, also by calls that have timed out */
-	uint32_t serial;   /* counts the calls */
+	struct jsl_runner__call **all; /* it grows with the detached calls */
+	uint32_t n_all, capacity, concurrency;
+	uint32_t n_attached, n_detached; /* all calls that are not unused */
+	uint32_t n_places;		 /* taken, also by calls that have timed out */
+	uint32_t serial;		 /* counts the calls */
 	uint64_t wall_us;
 	bool blind; /* frames were lost, so calls without a place may have started */
 	struct jsl_list unused;
-	struct jsl_list running, ahead; /* open calls, the oldest first */
+	struct jsl_list running, ahead;	      /* open calls, the oldest first */
+	struct jsl_list streaming, placeless; /* open streamed calls that have started */
 	struct jsl_list due;
 };
 
@@ -72,9 +91,23 @@ void jsl_runner__calls_settle(struct jsl_runner__calls *c, struct jsl_runner__ca
 void jsl_runner__calls_give_back(struct jsl_runner__calls *c,
 				 struct jsl_runner__call *call);
 
-/** The JVM has ended the settled @call. The next call gets its place. */
+/** The open @call is streamed from now on. */
+void jsl_runner__calls_stream(struct jsl_runner__calls *c, struct jsl_runner__call *call,
+			      struct jsl_runner__streamed *streamed);
+
+/** Prepare one _detach(). Returns 0 or -ENOMEM. */
+int jsl_runner__calls_reserve(struct jsl_runner__calls *c);
+
+/** Pass the place of the open and streamed @call to the next call. */
+void jsl_runner__calls_detach(struct jsl_runner__calls *c, struct jsl_runner__call *call,
+			      uint64_t now_us);
+
+/** The JVM has ended the settled or streamed @call. The next call gets its place. */
 void jsl_runner__calls_leave(struct jsl_runner__calls *c, struct jsl_runner__call *call,
 			     uint64_t now_us);
+
+/** True if a call has started and is still open. */
+bool jsl_runner__calls_are_running(const struct jsl_runner__calls *c);
 
 /** True if calls that have timed out hold all places. */
 bool jsl_runner__calls_are_stuck(const struct jsl_runner__calls *c);
@@ -98,7 +131,10 @@ void jsl_runner__calls_abort(struct jsl_runner__calls *c,
 			     const struct jsl_call_result *failure, uint64_t input_read,
 			     uint64_t now_us);
 
-/** Copy the oldest call with a result; its `held` is given. Returns false for none. */
+/**
+ * Copy the oldest call with a result; its `held` and `streamed` are given. Returns false
+ * for none.
+ */
 bool jsl_runner__calls_pop(struct jsl_runner__calls *c,
 			   struct jsl_runner__call *ret_call);
 

@@ -6,7 +6,7 @@
  *
  * Reports of the JVM are only recorded. The event `tell` passes them to the callbacks, so
  * a callback may free anything. The event `flush` writes the calls of one pass of the
- * loop. The states and deadlines are in life.c.
+ * loop, and `pump` the frames of streams. The states and deadlines are in life.c.
  */
 
 #include "config.h"
@@ -30,17 +30,7 @@
 
 enum { TRACE_MAX = 1 << 16, USUAL_SHUTDOWN_MS = 10000 };
 
-/*
- * The agent times out the calls of a server, which also frees their places. The runner
- * does so only if the agent is this late.
- */
-enum { AGENT_GRACE_MS = 1000 };
-
 /* ---- reports of the JVM ---- */
-
-static const struct jsl_call_result no_memory = {.status = JSL_STATUS_INTERNAL,
-						 .message = "The worker is out of memory",
-						 .detail = ""};
 
 /** Copy @a and @b, each with a NUL, into one block (given). NULL without memory. */
 static char *hold(struct jsl_bytes a, struct jsl_bytes b)
@@ -68,7 +58,7 @@ static void take_answer(struct jsl_instance *i, struct jsl_runner__call *call,
 	jsl_runner__health_answered(&i->health);
 	if (report->code != 0) {
 		held = hold(report->headers, report->body);
-		result = no_memory;
+		result = jsl_runner__call_no_memory;
 	}
 	if (held != NULL)
 		result = (struct jsl_call_result){
@@ -86,7 +76,7 @@ static void take_failure(struct jsl_instance *i, struct jsl_runner__call *call,
 			 const struct jsl_runner__report *report, uint64_t now)
 {
 	char denied[JSL_BOX_NAME_SIZE] = "", *held = NULL;
-	struct jsl_call_result result = no_memory;
+	struct jsl_call_result result = jsl_runner__call_no_memory;
 	struct jsl_runner__result res = {0};
 
 	jsl_runner__diagnose_text(i->job, report->message);
@@ -112,27 +102,58 @@ static void take_failure(struct jsl_instance *i, struct jsl_runner__call *call,
 	jsl_runner__calls_settle(&i->calls, call, &result, held, now);
 }
 
+/** Returns NULL unless the JVM has the call @id. */
+static struct jsl_runner__call *find_sent(struct jsl_instance *i, uint32_t id)
+{
+	struct jsl_runner__call *call = jsl_runner__calls_find(&i->calls, id);
+	size_t unsent = evbuffer_get_length(i->input.unsent);
+
+	/* Otherwise a JVM that guesses ids and reads nothing could fill our memory. */
+	return call != NULL && call->offset + unsent < i->input.bytes ? call : NULL;
+}
+
+static void take_end(struct jsl_instance *i, struct jsl_runner__call *call,
+		     const struct jsl_runner__report *report, uint64_t now)
+{
+	if (call->streamed != NULL) {
+		jsl_runner__life_expect_return(i, now);
+		if (jsl_runner__streamed_end(call->streamed, report->type, now))
+			return;
+	}
+	if (report->type == JSL_FRAME_SKIPPED)
+		jsl_runner__calls_give_back(&i->calls, call);
+	else if (report->type == JSL_FRAME_ANSWER)
+		take_answer(i, call, report, now);
+	else
+		take_failure(i, call, report, now);
+}
+
 /** Returns false if the JVM has no such call, or cannot end it in this way. */
 static bool end_call(struct jsl_instance *i, const struct jsl_runner__report *report,
 		     uint64_t now)
 {
-	struct jsl_runner__call *call = jsl_runner__calls_find(&i->calls, report->id);
-	bool skipped = report->type == JSL_FRAME_SKIPPED;
-	size_t unsent = evbuffer_get_length(i->vm->to_vm);
+	struct jsl_runner__call *call = find_sent(i, report->id);
 
-	/* Otherwise a JVM that guesses ids and reads nothing could fill our memory. */
-	if (call == NULL || call->offset + unsent >= i->input_bytes ||
-	    (skipped && call->start_by_us == 0))
+	if (call == NULL || (report->type == JSL_FRAME_SKIPPED &&
+			     (call->start_by_us == 0 || call->has_begun)))
 		return false;
-	if (call->state == JSL_CALL_OPEN && skipped)
-		jsl_runner__calls_give_back(&i->calls, call);
-	else if (call->state == JSL_CALL_OPEN && report->type == JSL_FRAME_ANSWER)
-		take_answer(i, call, report, now);
-	else if (call->state == JSL_CALL_OPEN)
-		take_failure(i, call, report, now);
+	if (call->state == JSL_CALL_OPEN)
+		take_end(i, call, report, now);
 	jsl_runner__calls_leave(&i->calls, call, now);
 	jsl_runner__life_rest(i, now);
 	return true;
+}
+
+static void take_streamed(struct jsl_instance *i, const struct jsl_runner__report *report,
+			  uint64_t now)
+{
+	struct jsl_runner__call *call = find_sent(i, report->id);
+
+	if (call == NULL)
+		return;
+	if (report->type == JSL_FRAME_HEAD)
+		jsl_runner__health_answered(&i->health);
+	jsl_runner__streams_take(&i->streams, call, report, now);
 }
 
 /** A damaged start ends by itself, and a draining instance has its reason already. */
@@ -153,7 +174,14 @@ static bool take_report(struct jsl_instance *i, const struct jsl_runner__report 
 	case JSL_FRAME_STARTED: jsl_runner__life_started(i, now); return true;
 	case JSL_FRAME_ANSWER:
 	case JSL_FRAME_FAILED:
+	case JSL_FRAME_FINISHED:
 	case JSL_FRAME_SKIPPED: return end_call(i, report, now);
+	case JSL_FRAME_HEAD:
+	case JSL_FRAME_DATA:
+	case JSL_FRAME_END:
+	case JSL_FRAME_ABORT:
+	case JSL_FRAME_WINDOW:
+	case JSL_FRAME_STOP: take_streamed(i, report, now); return true;
 	case JSL_FRAME_LOG:
 		jsl_runner__lines_add(&i->lines, report->stream, report->request_id,
 				      report->text, now);
@@ -240,6 +268,8 @@ static void on_drained(void *arg)
 
 	if (i->hooks_us != 0)
 		jsl_runner__vm_close_input(i->vm);
+	else if (!jsl_list_empty(&i->streams.turns))
+		event_active(&i->pump, EV_TIMEOUT, 0);
 }
 
 static void on_note(void *arg, const char *text)
@@ -292,7 +322,7 @@ static void on_vm_exit(void *arg)
 {
 	struct jsl_instance *i = arg;
 
-	i->input_bytes -= jsl_min(i->input_bytes, jsl_runner__vm_unread(i->vm));
+	i->input.bytes -= jsl_min(i->input.bytes, jsl_runner__vm_unread(i->vm));
 	i->calls.blind = i->vm->frames_bad;
 	jsl_runner__diagnose_exit(i->job);
 	jsl_runner__job_vm_ended(i->job, explain_end(i));
@@ -308,10 +338,13 @@ static void on_release(void *arg)
 	i->cpu_us = jsl_instance_cpu_us(i);
 	jsl_runner__gauges_unmap(&i->gauges);
 	jsl_runner__cpu_share_leave(&i->cpu);
+	jsl_runner__streams_close(&i->streams, instance_now_us());
 	event_del(&i->flush);
+	event_del(&i->pump);
 	event_del(&i->timer);
 	i->timer_us = UINT64_MAX;
 	i->vm = NULL;
+	i->input.unsent = NULL;
 }
 
 static const struct jsl_runner__vm_ops instance_ops = {
@@ -333,6 +366,7 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 	int err = jsl_runner__run_begin(job, jvm, &instance_ops, i);
 
 	i->vm = jvm->vm;
+	i->input.unsent = i->vm->to_vm;
 	if (err == 0)
 		err = jsl_runner__vm_serve(i->vm, i->opts.concurrency, job->limits.cpu_ms,
 					   &i->gauges);
@@ -383,6 +417,16 @@ static void tell_degraded(struct jsl_instance *i)
 		i->opts.on_degraded(i->opts.arg, i->health.degraded);
 }
 
+static void tell_news(struct jsl_instance *i, const struct jsl_runner__news *news)
+{
+	if (news->head.stream != NULL)
+		i->opts.on_head(i->opts.arg, news->tag, &news->head);
+	else if (i->opts.on_detach != NULL)
+		i->opts.on_detach(i->opts.arg, news->tag);
+	jsl_stream_unref(news->head.stream);
+	free(news->held);
+}
+
 /** Returns the oldest dump that has ended (given), or NULL. */
 static struct jsl_runner__dump *pop_dump(struct jsl_instance *i)
 {
@@ -404,6 +448,7 @@ static void tell_dump(struct jsl_runner__dump *d, const bool *gone)
 static bool tell_next(struct jsl_instance *i)
 {
 	struct jsl_runner__line *line = jsl_runner__lines_pop(&i->lines);
+	struct jsl_runner__news news;
 	struct jsl_runner__call call;
 	struct jsl_runner__dump *dump;
 	bool healthy;
@@ -419,7 +464,10 @@ static bool tell_next(struct jsl_instance *i)
 	} else if (i->state == READY &&
 		   jsl_runner__health_pop_change(&i->health, &healthy)) {
 		tell_health(i, healthy);
+	} else if (jsl_runner__streams_pop(&i->streams, &news)) {
+		tell_news(i, &news);
 	} else if (jsl_runner__calls_pop(&i->calls, &call)) {
+		jsl_runner__streamed_free(call.streamed);
 		i->opts.on_answer(i->opts.arg, call.tag, &call.result);
 		free(call.held);
 	} else if ((dump = pop_dump(i)) != NULL) {
@@ -465,7 +513,7 @@ static void on_job_done(void *arg, const struct jsl_result *why)
 	i->job = NULL;
 	i->state = ENDED;
 	jsl_runner__lines_flush(&i->lines);
-	jsl_runner__calls_abort(&i->calls, &failure, i->input_bytes, instance_now_us());
+	jsl_runner__calls_abort(&i->calls, &failure, i->input.bytes, instance_now_us());
 	if (tell_all(i))
 		i->opts.on_end(i->opts.arg, why);
 }
@@ -477,6 +525,21 @@ static void on_flush(evutil_socket_t fd, short what, void *arg)
 	(void)fd;
 	(void)what;
 	jsl_runner__vm_write(i->vm);
+}
+
+static void on_pump(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_instance *i = arg;
+	uint64_t now = instance_now_us();
+
+	(void)fd;
+	(void)what;
+	jsl_runner__streams_pump(&i->streams, now);
+	if (i->streams.has_bulk)
+		jsl_runner__vm_widen(i->vm, true);
+	jsl_runner__vm_write(i->vm);
+	jsl_runner__life_settle(i, now);
+	tell_soon(i);
 }
 
 /* ---- public functions ---- */
@@ -492,7 +555,8 @@ static int take_opts(const struct jsl_instance_opts *given,
 		return err;
 	if (ret_opts->spec == NULL || ret_opts->on_answer == NULL ||
 	    ret_opts->on_end == NULL ||
-	    ret_opts->concurrency > JSL_INSTANCE_CONCURRENCY_MAX)
+	    ret_opts->concurrency > JSL_INSTANCE_CONCURRENCY_MAX ||
+	    ret_opts->max_streams > JSL_INSTANCE_STREAMS_MAX)
 		return -EINVAL;
 	err = jsl_sized_in(ret_spec, ret_opts->spec, ret_opts->spec_size, jsl_spec);
 	if (err != 0)
@@ -504,6 +568,8 @@ static int take_opts(const struct jsl_instance_opts *given,
 	ret_spec->input_file = ret_spec->expected_file = NULL;
 	ret_opts->spec = NULL;
 	ret_opts->concurrency = (uint32_t)jsl_max(ret_opts->concurrency, 1);
+	if (ret_opts->max_streams == 0)
+		ret_opts->max_streams = JSL_INSTANCE_STREAMS;
 	ret_opts->start_ms = jsl_runner__start_ms(ret_opts->start_ms);
 	return 0;
 }
@@ -517,10 +583,12 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 	i->job->done = on_job_done;
 	i->job->arg = i;
 	i->job->concurrency = i->opts.concurrency;
+	if (i->job->is_server && i->opts.on_head != NULL)
+		i->job->streams = (uint32_t)i->opts.max_streams;
 	if (i->job->launch != NULL)
 		i->job->launch->owner = i->opts.owner;
 	jsl_runner__job_admit(i->job);
-	snprintf(i->timeout, sizeof(i->timeout), "Wall time limit exceeded: %u ms",
+	snprintf(i->timeout, sizeof(i->timeout), JSL_RUNNER__WALL_EXCEEDED,
 		 i->job->limits.wall_ms);
 	err = jsl_runner__job_limit_start(i->job, i->opts.start_ms);
 	if (err != 0)
@@ -529,9 +597,24 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 					  i->opts.concurrency);
 }
 
-static uint64_t timeout_ms(const struct jsl_runner_job *job)
+/*
+ * The agent times out the buffered calls of a server, which also frees their places. The
+ * runner does so only if the agent is late.
+ */
+static int init_calls(struct jsl_instance *i)
 {
-	return (uint64_t)job->limits.wall_ms + (job->is_server ? AGENT_GRACE_MS : 0);
+	const struct jsl_runner__streams_opts opts = {
+		.calls = &i->calls,
+		.input = &i->input,
+		.pump = &i->pump,
+		.max_streams = i->job->streams,
+		.wall_ms = i->job->limits.wall_ms,
+	};
+	uint64_t grace_ms = i->job->is_server ? JSL_RUNNER__AGENT_GRACE_MS : 0;
+
+	jsl_runner__streams_init(&i->streams, &opts);
+	return jsl_runner__calls_init(&i->calls, i->opts.concurrency,
+				      opts.wall_ms + grace_ms);
 }
 
 int jsl_runner__instance_new(struct jsl_instance **ret_i,
@@ -556,11 +639,11 @@ int jsl_runner__instance_new(struct jsl_instance **ret_i,
 	jsl_runner__lines_init(&i->lines);
 	evtimer_assign(&i->tell, set->jobs->host->base, on_tell, i);
 	evtimer_assign(&i->flush, set->jobs->host->base, on_flush, i);
+	evtimer_assign(&i->pump, set->jobs->host->base, on_pump, i);
 	evtimer_assign(&i->timer, set->jobs->host->base, jsl_runner__life_on_timer, i);
 	err = make_job(i, &spec);
 	if (err == 0)
-		err = jsl_runner__calls_init(&i->calls, opts.concurrency,
-					     timeout_ms(i->job));
+		err = init_calls(i);
 	if (err != 0) {
 		jsl_instance_free(i);
 		return err;
@@ -578,6 +661,7 @@ static void detach(struct jsl_instance *i)
 	i->gone = NULL;
 	if (i->job != NULL)
 		jsl_runner__job_cancel(i->job);
+	jsl_runner__streams_deinit(&i->streams);
 	i->job = NULL;
 	i->set = NULL;
 	i->state = ENDED;
@@ -620,17 +704,18 @@ static int send_call(struct jsl_instance *i, const struct jsl_call *call, size_t
 	struct jsl_runner__call *open;
 	struct evbuffer_iovec room;
 	uint64_t now = instance_now_us();
+	int err;
 
 	if (evbuffer_reserve_space(vm->to_vm, (ev_ssize_t)size, &room, 1) != 1)
 		return -ENOMEM;
-	open = jsl_runner__calls_open(&i->calls, tag, now);
-	if (open == NULL)
-		return -EAGAIN;
+	err = jsl_runner__streams_open(&i->streams, call, tag, now, &open);
+	if (err != 0)
+		return err;
 	room.iov_len = jsl_runner__call_frame_write(room.iov_base, call, open);
 	(void)evbuffer_commit_space(vm->to_vm, &room, 1);
-	open->offset = i->input_bytes;
-	i->input_bytes += room.iov_len;
-	jsl_runner__life_call_sent(i, now);
+	open->offset = i->input.bytes;
+	i->input.bytes += room.iov_len;
+	jsl_runner__life_expect_return(i, now);
 	event_active(&i->flush, EV_TIMEOUT, 0);
 	jsl_runner__life_settle(i, now);
 	return 0;
@@ -648,8 +733,14 @@ int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *given, void
 		err = jsl_runner__call_frame_size(&call, &size);
 	if (err != 0)
 		return err;
+	if (call.flags != 0 && i->opts.on_head == NULL)
+		return -EINVAL;
 	if (i->state != READY)
 		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
+	if ((call.flags & JSL_CALL_WEBSOCKET) != 0 && !i->job->is_server) {
+		call.flags &= ~JSL_CALL_WEBSOCKET; /* a handler cannot upgrade */
+		call.stream = NULL;
+	}
 	return send_call(i, &call, size, tag);
 }
 
@@ -663,6 +754,15 @@ void jsl_instance_stop(struct jsl_instance *i)
 		jsl_runner__life_settle(i, instance_now_us());
 	else
 		jsl_runner__job_finish(i->job, JSL_STATUS_OK);
+}
+
+void jsl_instance_abort_streams(struct jsl_instance *i, const char *why)
+{
+	if (i->vm == NULL && i->state != STARTING)
+		return;
+	jsl_runner__streams_abort(&i->streams, why, instance_now_us());
+	if (i->state != STARTING)
+		event_active(&i->pump, EV_TIMEOUT, 0);
 }
 
 uint64_t jsl_instance_memory(const struct jsl_instance *i)

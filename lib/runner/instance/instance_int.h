@@ -12,6 +12,7 @@
 #include "runner/instance/dump.h"
 #include "runner/instance/health.h"
 #include "runner/instance/instance.h"
+#include "runner/instance/streams.h"
 #include "runner/job/diagnosis.h"
 
 enum instance_state { STARTING, READY, DRAINING, ENDED };
@@ -31,20 +32,21 @@ struct jsl_instance {
 	bool runs_hooks; /* at its end */
 	bool ready_due, draining_due; /* callbacks */
 	struct jsl_runner__calls calls;
+	struct jsl_runner__streams streams;
+	struct jsl_runner__input input;
 	struct jsl_runner__lines lines;
 	struct jsl_runner__health health;
 	struct jsl_runner__dump *dump; /* the one that the JVM is printing, or NULL */
 	struct jsl_list dumps_due;
-	uint64_t input_bytes; /* of all frames since the start */
-	uint64_t rest_us;     /* when it got its JVM, started, or last ended a call */
-	uint64_t return_us;   /* when the handler must have returned; 0: it has */
-	uint64_t sync_us;     /* when SYNCED is overdue; 0: none is expected */
-	uint64_t timer_us;    /* when the timer fires; UINT64_MAX: never */
-	uint64_t hooks_us;    /* when the time of its shutdown hooks ends; 0: none run */
+	uint64_t rest_us;   /* when it got its JVM, started, or last ended a call */
+	uint64_t return_us; /* when the handler must have returned; 0: it has */
+	uint64_t sync_us;   /* when SYNCED is overdue; 0: none is expected */
+	uint64_t timer_us;  /* when the timer fires; UINT64_MAX: never */
+	uint64_t hooks_us;  /* when the time of its shutdown hooks ends; 0: none run */
 	uint64_t peak_bytes, cpu_us; /* of JVMs that have ended */
 	char timeout[48];	     /* the message of a call that reached wall_ms */
 	char warning[JSL_RUNNER__NOTE_SIZE]; /* "": none */
-	struct event tell, flush, timer;
+	struct event tell, flush, pump, timer;
 	bool *gone; /* set if a callback frees the instance or its runner */
 };
 
@@ -74,8 +76,10 @@ void jsl_runner__life_on_timer(evutil_socket_t fd, short what, void *arg);
 void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now);
 
 void jsl_runner__life_started(struct jsl_instance *i, uint64_t now);
-void jsl_runner__life_call_sent(struct jsl_instance *i, uint64_t now);
 void jsl_runner__life_call_timed_out(struct jsl_instance *i);
+
+/** A call was sent, or its streams have ended. Its handler has wall_ms to return. */
+void jsl_runner__life_expect_return(struct jsl_instance *i, uint64_t now);
 
 /** A call or the start has ended. jsl-box counts the CPU time anew from here. */
 void jsl_runner__life_rest(struct jsl_instance *i, uint64_t now);

@@ -11,13 +11,11 @@
 #include "config.h"
 
 #include <errno.h>
-#include <event2/buffer.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "base/util.h"
-#include "runner/instance/call_frame.h"
 #include "runner/instance/instance_int.h"
 
 enum {
@@ -49,6 +47,8 @@ static void go_idle(struct jsl_instance *i)
 		jsl_runner__vm_tell(i->vm, JSL_BOX_FREEZE, 0);
 	jsl_runner__cpu_share_set(&i->cpu, freezes ? JSL_CPU_FROZEN : JSL_CPU_IDLE);
 	jsl_runner__lines_flush(&i->lines);
+	i->streams.has_bulk = false;
+	jsl_runner__vm_widen(i->vm, false);
 }
 
 static void wake_up(struct jsl_instance *i)
@@ -85,7 +85,7 @@ void jsl_runner__life_started(struct jsl_instance *i, uint64_t now)
 	jsl_runner__life_rest(i, now);
 }
 
-void jsl_runner__life_call_sent(struct jsl_instance *i, uint64_t now)
+void jsl_runner__life_expect_return(struct jsl_instance *i, uint64_t now)
 {
 	if (!i->job->is_server)
 		i->return_us = now + i->calls.wall_us;
@@ -96,16 +96,12 @@ void jsl_runner__life_call_sent(struct jsl_instance *i, uint64_t now)
 /** Returns true if the handler may still run. Without memory, nobody waits for it. */
 static bool await_return(struct jsl_instance *i, uint64_t now)
 {
-	uint8_t frame[JSL_RUNNER__SYNC_SIZE];
-
 	if (i->return_us == 0)
 		return false;
 	if (i->sync_us != 0)
 		return true;
-	jsl_runner__sync_frame_write(frame, i->calls.serial);
-	if (evbuffer_add(i->vm->to_vm, frame, sizeof(frame)) < 0)
+	if (jsl_runner__input_put(&i->input, JSL_FRAME_SYNC, i->calls.serial) != 0)
 		return false;
-	i->input_bytes += sizeof(frame);
 	i->sync_us = jsl_max(i->return_us, now + SYNC_MIN_US);
 	event_active(&i->flush, EV_TIMEOUT, 0);
 	return true;
@@ -163,15 +159,20 @@ static void give_up(struct jsl_instance *i)
 	i->runs_hooks = false;
 }
 
-void jsl_runner__life_call_timed_out(struct jsl_instance *i)
+static void count_timeout(struct jsl_instance *i)
 {
 	bool is_degraded = jsl_runner__health_timed_out(&i->health, i->job->is_server);
 
-	jsl_runner__diagnose_slow_call(i->job);
 	if (jsl_runner__calls_are_stuck(&i->calls))
 		give_up(i);
 	else if (is_degraded && i->opts.on_degraded == NULL)
 		jsl_runner__life_drain(i, JSL_STATUS_TIME_LIMIT, i->timeout);
+}
+
+void jsl_runner__life_call_timed_out(struct jsl_instance *i)
+{
+	jsl_runner__diagnose_slow_call(i->job);
+	count_timeout(i);
 }
 
 /** The flush closes the JVM's input, which starts the hooks. */
@@ -202,7 +203,8 @@ static uint64_t start_deadline(const struct jsl_instance *i)
 static uint64_t idle_deadline(const struct jsl_instance *i)
 {
 	if (i->state != READY || i->cpu.activity != JSL_CPU_ACTIVE ||
-	    i->calls.n_places > 0 || i->dump != NULL)
+	    i->calls.n_places > 0 || jsl_runner__calls_are_running(&i->calls) ||
+	    i->dump != NULL)
 		return UINT64_MAX;
 	return i->rest_us + IDLE_AFTER_US;
 }
@@ -224,7 +226,7 @@ static uint64_t deadline(const struct jsl_instance *i, uint64_t now)
 /** Let the timer fire at the deadline or earlier. */
 static void arm(struct jsl_instance *i, uint64_t now)
 {
-	uint64_t at_us = deadline(i, now);
+	uint64_t at_us = jsl_min(deadline(i, now), i->streams.check_us);
 	struct timeval tv;
 
 	if (i->dump != NULL)
@@ -239,7 +241,8 @@ static void arm(struct jsl_instance *i, uint64_t now)
 void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now)
 {
 	jsl_box_gauge_set(&i->gauges->calls, i->calls.n_places);
-	if (i->state == DRAINING && jsl_list_empty(&i->calls.running))
+	jsl_box_gauge_set(&i->gauges->streams, i->streams.n_unbounded);
+	if (i->state == DRAINING && !jsl_runner__calls_are_running(&i->calls))
 		dismiss(i, now);
 	arm(i, now);
 }
@@ -289,6 +292,21 @@ static void check_calls(struct jsl_instance *i, uint64_t now)
 		go_idle(i);
 }
 
+/*
+ * A slow handler counts only if it is stuck afterwards. A draining instance keeps its
+ * hooks, because the agent reads its input while a streamed call is open.
+ */
+static void check_streams(struct jsl_instance *i, uint64_t now)
+{
+	struct jsl_runner__expiry expiry = jsl_runner__streams_expire(&i->streams, now);
+
+	if (expiry.is_slow)
+		jsl_runner__diagnose_slow_call(i->job);
+	if (i->state == READY &&
+	    (expiry.is_stuck || (expiry.is_slow && i->job->is_server)))
+		count_timeout(i);
+}
+
 void jsl_runner__life_on_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_instance *i = arg;
@@ -301,6 +319,7 @@ void jsl_runner__life_on_timer(evutil_socket_t fd, short what, void *arg)
 		return; /* its end settles all calls */
 	if (i->dump != NULL && now >= i->dump->deadline_us)
 		jsl_runner__life_end_dump(i, -ETIMEDOUT, now);
+	check_streams(i, now);
 	if (i->state == STARTING)
 		check_start(i, now);
 	else if (i->hooks_us != 0)

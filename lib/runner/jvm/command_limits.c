@@ -18,6 +18,8 @@ enum {
 	BOX_PIDS = 8,	/* bwrap and jsl-box */
 	SERVER_THREADS = 4, /* of the agent in an instance, beside one for each call */
 	CALL_FILES = 4,	    /* further descriptors for each call */
+	STREAM_FILES = 2,   /* both ends of its connection */
+	STREAM_KB = 16,	    /* of the kernel, for these sockets while they are idle */
 	/*
 	 * Times its size that a full stack may take: the JVM needs memory to unwind it.
 	 * Measured with 64 MB: two threads that overflow use 430 to 690 MB.
@@ -55,6 +57,7 @@ uint64_t jsl_runner__open_files(const struct jsl_runner__profile *p)
 
 	return jsl_runner__profile_descriptors(p) +
 	       (uint64_t)p->concurrency * CALL_FILES +
+	       (uint64_t)p->streams * STREAM_FILES +
 	       (uint64_t)p->processes * r->thread_files +
 	       (uint64_t)p->processors * r->processor_files;
 }
@@ -93,7 +96,9 @@ static uint64_t data_max_mb(const struct jsl_runner__profile *p)
 
 uint64_t jsl_runner__group_memory(const struct jsl_runner__profile *p)
 {
-	return (jsl_runner__total_mb(p) + p->disk_mb + KERNEL_MB) << 20;
+	uint64_t kernel_mb = KERNEL_MB + (uint64_t)p->streams * STREAM_KB / 1024;
+
+	return (jsl_runner__total_mb(p) + p->disk_mb + kernel_mb) << 20;
 }
 
 uint64_t jsl_runner__group_pids(const struct jsl_runner__profile *p)
@@ -123,7 +128,7 @@ void jsl_runner__add_limits(struct jsl_runner__command *c,
 	jsl_runner__arg(c, "%llu", (unsigned long long)threads_max(p));
 	jsl_runner__arg(c, "%llu", (unsigned long long)data_max_mb(p) << 20);
 	jsl_runner__arg(c, "%llu", (unsigned long long)jsl_runner__total_mb(p) << 20);
-	if (p->application)
+	if (p->application || p->streams > 0)
 		jsl_runner__arg(c, JSL_BOX_OPEN_FILES "%llu",
 				(unsigned long long)jsl_runner__open_files(p));
 }

@@ -15,6 +15,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <event2/buffer.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -38,6 +39,7 @@
 enum { GRACE_MS = 2000 }; /* for jsl-box to end a JVM */
 enum { LOG_KEEP = 4096, SETUP_TEXT_MAX = 4096, IOVECS = 16, READ_MAX = 1 << 16 };
 enum { OUTPUT_READ_MAX = 1 << 14, PIPE_BYTES = 1 << 16, PIPE_PAGES = 16 };
+enum { WIDE_PIPE_BYTES = 1 << 18 };
 
 int jsl_runner__vm_send(struct jsl_runner__vm *vm, const struct jsl_box_message *m,
 			const int *fds, size_t n_fds)
@@ -226,6 +228,33 @@ static bool take_frames(struct jsl_runner__vm *vm)
 	return rc == 0;
 }
 
+/** Handle whole frames in @data without a copy, and buffer the rest. */
+static bool take_bytes(struct jsl_runner__vm *vm, uint8_t *data, size_t len)
+{
+	struct evbuffer *buf = vm->frames.buf;
+
+	while (len > 0) {
+		struct jsl_runner__frame f;
+		size_t n;
+
+		if (evbuffer_get_length(buf) == 0 &&
+		    jsl_runner__frame_parse(data, len, frame_max(vm), &f.type, &f.len) >
+			    0) {
+			n = JSL_RUNNER__FRAME_HEAD + f.len;
+			f.fields = data + JSL_RUNNER__FRAME_HEAD;
+			if (!vm->owner.ops->on_frame(vm->owner.arg, &f))
+				return false;
+		} else {
+			n = jsl_min(len, jsl_runner__frame_missing(buf));
+			if (evbuffer_add(buf, data, n) < 0 || !take_frames(vm))
+				return false;
+		}
+		data += n;
+		len -= n;
+	}
+	return true;
+}
+
 /**
  * Read from the pipe of frames once. After a malformed frame the rest is ignored. Returns
  * true if the pipe may have more.
@@ -233,15 +262,16 @@ static bool take_frames(struct jsl_runner__vm *vm)
 static bool read_frames(struct jsl_runner__vm *vm)
 {
 	struct jsl_runner__stream *s = &vm->frames;
-	char data[READ_MAX];
-	ssize_t n = read(s->fd, data, sizeof(data));
+	uint8_t narrow[READ_MAX], *data = vm->wide != NULL ? vm->wide : narrow;
+	const ssize_t size = vm->wide != NULL ? WIDE_PIPE_BYTES : READ_MAX;
+	ssize_t n = read(s->fd, data, (size_t)size);
 
 	if (n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR))
 		close_stream(s);
 	if (n <= 0 || vm->frames_bad)
 		return false;
-	if (evbuffer_add(s->buf, data, (size_t)n) == 0 && take_frames(vm))
-		return n == READ_MAX;
+	if (take_bytes(vm, data, (size_t)n))
+		return n == size;
 	vm->frames_bad = true;
 	evbuffer_drain(s->buf, evbuffer_get_length(s->buf));
 	if (vm->owner.ops->on_malformed != NULL)
@@ -425,6 +455,18 @@ void jsl_runner__vm_write(struct jsl_runner__vm *vm)
 		jsl_runner__vm_close_input(vm);
 	else if (vm->owner.ops->on_drained != NULL)
 		vm->owner.ops->on_drained(vm->owner.arg);
+}
+
+void jsl_runner__vm_widen(struct jsl_runner__vm *vm, bool is_wide)
+{
+	const int bytes = is_wide ? WIDE_PIPE_BYTES : PIPE_BYTES;
+
+	if (is_wide == (vm->wide != NULL))
+		return;
+	free(vm->wide);
+	vm->wide = is_wide ? malloc(WIDE_PIPE_BYTES) : NULL;
+	(void)fcntl(vm->stdin_fd, F_SETPIPE_SZ, bytes);
+	(void)fcntl(vm->frames.fd, F_SETPIPE_SZ, bytes);
 }
 
 size_t jsl_runner__vm_unread(const struct jsl_runner__vm *vm)
@@ -672,6 +714,7 @@ static void vm_io_deinit(struct jsl_runner__vm *vm)
 		if (streams[i]->buf != NULL)
 			evbuffer_free(streams[i]->buf);
 	}
+	free(vm->wide);
 	if (vm->to_vm != NULL)
 		evbuffer_free(vm->to_vm);
 	if (vm->child.pidfd >= 0)

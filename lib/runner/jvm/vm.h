@@ -138,6 +138,7 @@ struct jsl_runner__vm {
 	struct event stdin_ev;
 	struct evbuffer *to_vm;
 	struct jsl_runner__stream frames, out, err, setup;
+	uint8_t *wide;	 /* for reading frames while the pipes are wide, or NULL */
 	bool frames_bad; /* frames were malformed or lost */
 	struct jsl_runner__outbound outbound;
 	uint64_t account;  /* see jsl_runner__launch.owner */
@@ -203,6 +204,12 @@ int jsl_runner__vm_send(struct jsl_runner__vm *vm, const struct jsl_box_message 
 
 /** Write to_vm to the JVM. The rest follows when the pipe has room. */
 void jsl_runner__vm_write(struct jsl_runner__vm *vm);
+
+/**
+ * Enlarge the pipes of input and frames for bulk data, or undo that, because the pipes of
+ * a user share a limit. A failure only costs speed. Do not call this from on_frame.
+ */
+void jsl_runner__vm_widen(struct jsl_runner__vm *vm, bool is_wide);
 
 /** Close the JVM's standard input. */
 void jsl_runner__vm_close_input(struct jsl_runner__vm *vm);

@@ -64,22 +64,42 @@ int jsl_runner__frame_put_text(struct evbuffer *to, uint8_t tag, const char *tex
 			    : jsl_runner__frame_put(to, tag, "", 0);
 }
 
-int jsl_runner__frame_peek(struct evbuffer *from, size_t max, uint8_t *ret_type,
-			   size_t *ret_payload)
+int jsl_runner__frame_parse(const uint8_t *head, size_t available, size_t max,
+			    uint8_t *ret_type, size_t *ret_payload)
 {
-	uint8_t head[JSL_RUNNER__FRAME_HEAD];
 	size_t len;
 
-	if (evbuffer_copyout(from, head, sizeof(head)) < (ssize_t)sizeof(head))
+	if (available < JSL_RUNNER__FRAME_HEAD)
 		return 0;
 	len = jsl_get_be32(head);
 	if (len < 1 || len - 1 > max)
 		return JSL_E_MALFORMED;
-	if (evbuffer_get_length(from) < 4 + len)
+	if (available < 4 + len)
 		return 0;
 	*ret_type = head[4];
 	*ret_payload = len - 1;
 	return 1;
+}
+
+int jsl_runner__frame_peek(struct evbuffer *from, size_t max, uint8_t *ret_type,
+			   size_t *ret_payload)
+{
+	uint8_t head[JSL_RUNNER__FRAME_HEAD];
+
+	if (evbuffer_copyout(from, head, sizeof(head)) < (ssize_t)sizeof(head))
+		return 0;
+	return jsl_runner__frame_parse(head, evbuffer_get_length(from), max, ret_type,
+				       ret_payload);
+}
+
+size_t jsl_runner__frame_missing(struct evbuffer *from)
+{
+	uint8_t head[JSL_RUNNER__FRAME_HEAD];
+	size_t size = sizeof(head), available = evbuffer_get_length(from);
+
+	if (evbuffer_copyout(from, head, sizeof(head)) == (ssize_t)sizeof(head))
+		size = 4 + (size_t)jsl_get_be32(head);
+	return size > available ? size - available : SIZE_MAX;
 }
 
 uint32_t jsl_runner__http_status(const struct jsl_runner__field *f)

@@ -267,6 +267,13 @@ int jsl_runner__frame_put_text(struct evbuffer *to, uint8_t tag, const char *tex
 int jsl_runner__frame_peek(struct evbuffer *from, size_t max, uint8_t *ret_type,
 			   size_t *ret_payload);
 
+/** The same for a frame that begins with @head, and of which @available bytes exist. */
+int jsl_runner__frame_parse(const uint8_t *head, size_t available, size_t max,
+			    uint8_t *ret_type, size_t *ret_payload);
+
+/** The bytes that complete the first head or frame in @from; SIZE_MAX if it is whole. */
+size_t jsl_runner__frame_missing(struct evbuffer *from);
+
 /** The HTTP status in the CODE field @f, or 0 if it has none. */
 uint32_t jsl_runner__http_status(const struct jsl_runner__field *f);
 
