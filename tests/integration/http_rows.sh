@@ -287,7 +287,7 @@ HTTP/1.1 200 OK.*ok$' "${P}Content-Length: $(wc -c <"$dir/Ran.java")\r\n\r\n$(se
 at "$small"
 raw closed '' '=' ''
 raw closed '' '=' 'GET /heal'
-raw closed '' '=' "POST /compileandrun HTTP/1.1\r\nHost: $small\r\n$TYPE\r\nContent-Length: 10\r\n\r\nx"
+raw 408 'Connection: close' '^Request Timeout: .* 3000 ms: .*request-ms' "POST /compileandrun HTTP/1.1\r\nHost: $small\r\n$TYPE\r\nContent-Length: 10\r\n\r\nx"
 for fd in 11 12 13 14 15 16 17 18; do eval "exec $fd<>/dev/tcp/$here/${small#*:}"; done
 row 200 '' '=ok' /healthz
 grep -q '^HTTP/1.1 503 ' <&11 || fail "the oldest silent connection got no 503"

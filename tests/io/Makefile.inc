@@ -39,7 +39,7 @@ EXTRA_DIST += %D%/free_addr.h %D%/loop.h %D%/node_ends.h %D%/remove_dir.h \
 %C%_test_node_snapshot_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc
 %C%_test_node_work_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=jsl_io_busy_poll_heard
 io_tests += %D%/test_http %D%/test_monitoring %D%/test_http_slow %D%/test_http_smuggle \
-	%D%/test_http_stream %D%/test_https %D%/test_notify
+	%D%/test_http_pump %D%/test_http_stream %D%/test_https %D%/test_notify
 EXTRA_DIST += %D%/http_client.h %D%/http_server.h
 %C%_test_http_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_test_http_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
@@ -50,6 +50,8 @@ EXTRA_DIST += %D%/http_client.h %D%/http_server.h
 %C%_test_notify_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_https_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(CRYPTO_CFLAGS)
 %C%_test_https_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD) $(CRYPTO_LIBS)
+%C%_test_http_pump_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
+%C%_test_http_pump_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_http_stream_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_test_http_stream_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_http_smuggle_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)

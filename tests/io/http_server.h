@@ -5,15 +5,18 @@
 /*
  * The server that the HTTP suites talk to: /echo and /slow take POST, /hello and
  * /file take GET; /slow answers when the test says so. So does /held, which takes any
- * method, and its body as a stream.
+ * method, and its body in pieces, and /call, whose requests are calls with the test's
+ * pass.
  */
 
 #include <fcntl.h>
 #include <stdio.h>
 
+#include <jsl/stream.h>
+
 #include "http_client.h"
 #include "app/daemon/conf.h"
-#include "app/http/http.h"
+#include "app/http/call.h"
 #include "base/util.h"
 
 #define REQUEST_MS    1000
@@ -24,7 +27,10 @@ struct server {
 	struct jsl_http *http;
 	uint16_t port;
 	uint64_t request_ms;	   /* 0: REQUEST_MS */
-	struct jsl_http_req *held; /* by /slow or /held */
+	struct jsl_http_req *held; /* by /slow, /held or /call */
+	struct jsl_http_pass pass;
+	unsigned int ends; /* of streamed responses to calls */
+	enum jsl_http_end end;
 	unsigned int calls, gone;
 	char body[65536];
 	size_t body_len;
@@ -69,6 +75,41 @@ static inline void on_slow(void *arg, struct jsl_http_req *req)
 	jsl_http_on_gone(req, on_gone, s);
 }
 
+static inline bool on_gate(void *arg, const struct jsl_http_req *req,
+			   struct jsl_http_pass *ret_pass)
+{
+	(void)req;
+	*ret_pass = ((struct server *)arg)->pass;
+	return true;
+}
+
+static inline void on_stream_end(void *arg, enum jsl_http_end end)
+{
+	struct server *s = arg;
+
+	s->ends++;
+	s->end = end;
+}
+
+/* Respond to the held call with a stream. Returns its writer, or NULL after a refusal. */
+static inline struct jsl_stream_writer *server_stream(struct server *s,
+						      struct jsl_http_call_response r)
+{
+	struct jsl_stream_writer *w;
+	bool has_begun;
+
+	r.on_end = on_stream_end;
+	ck_assert_int_eq(jsl_stream_new(&r.stream, &w, s->base), 0);
+	has_begun = jsl_http_reply_call_stream(s->held, &r);
+	s->held = NULL;
+	jsl_stream_unref(r.stream);
+	event_base_loop(s->base, EVLOOP_NONBLOCK);
+	if (has_begun)
+		return w;
+	jsl_stream_close(w, 0);
+	return NULL;
+}
+
 static inline bool is_held(void *arg)
 {
 	return ((struct server *)arg)->held != NULL;
@@ -108,6 +149,11 @@ static inline void server_start(struct server *s, struct jsl_http_opts opts)
 		 .fn = on_slow,
 		 .arg = s,
 		 .streams = {HELD_BODY_MAX}},
+		{.path = "/call",
+		 .method = JSL_HTTP_ANY,
+		 .fn = on_slow,
+		 .arg = s,
+		 .gate = on_gate},
 	};
 	char errmsg[256] = "";
 
@@ -178,5 +224,10 @@ static inline int ask(struct server *s, const char *request)
 }
 
 #define HOST "Host: 127.0.0.1\r\n"
+
+#define WS_UPGRADE "Connection: keep-alive, Upgrade\r\nUpgrade: WebSocket\r\n"
+#define WS_KEY	   "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
+#define WS_VERSION "Sec-WebSocket-Version: 13\r\n"
+#define HANDSHAKE  "GET /call HTTP/1.1\r\n" HOST WS_UPGRADE WS_KEY WS_VERSION "\r\n"
 
 #endif

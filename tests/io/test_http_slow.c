@@ -31,7 +31,12 @@ START_TEST(closes_what_is_not_complete_in_time)
 
 		client_say(&c, rows[i]);
 		client_hear(&c, 0);
-		ck_assert_msg(c.eof && !c.late && c.len == 0, "%s", rows[i]);
+		ck_assert_msg(c.eof && !c.late, "%s", rows[i]);
+		if (strstr(rows[i], "\r\n\r\n") == NULL)
+			ck_assert_uint_eq(c.len, 0);
+		else
+			ck_assert(client_status(&c) == 408 &&
+				  strstr(c.text, "request-ms") != NULL);
 		client_close(&c);
 	}
 	jsl_http_stats(s.http, &stats);
@@ -50,7 +55,7 @@ static void on_drip(evutil_socket_t fd, short what, void *arg)
 	(void)send(c->fd, "x", 1, MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
-/* A client that sends byte after byte gets no extra time. */
+/* A client that sends byte after byte falls behind the minimum rate. */
 START_TEST(a_dripping_client_is_closed_too)
 {
 	struct timeval tv = {.tv_usec = 20000};
@@ -64,7 +69,7 @@ START_TEST(a_dripping_client_is_closed_too)
 	drip = event_new(s.base, -1, EV_PERSIST, on_drip, &c);
 	event_add(drip, &tv);
 	client_hear(&c, 0);
-	ck_assert(c.eof && !c.late);
+	ck_assert(c.eof && !c.late && client_status(&c) == 408);
 	ck_assert_uint_eq(s.calls, 0);
 	event_free(drip);
 	client_close(&c);

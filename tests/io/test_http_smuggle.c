@@ -197,7 +197,7 @@ START_TEST(refuses_a_bad_request_behind_a_good_one)
 }
 END_TEST
 
-START_TEST(a_chunked_body_is_served_and_ends_the_connection)
+START_TEST(a_chunked_body_is_served_and_keeps_the_connection)
 {
 	struct server s;
 	struct client c;
@@ -207,11 +207,11 @@ START_TEST(a_chunked_body_is_served_and_ends_the_connection)
 	client_say(&c,
 		   "POST /echo HTTP/1.1\r\n" HOST "Transfer-Encoding: Chunked\r\n\r\n"
 		   "3\r\nabc\r\n2\r\nde\r\n0\r\n\r\nGET /hello HTTP/1.1\r\n" HOST "\r\n");
-	client_hear(&c, 0);
+	client_hear(&c, 2);
 	ck_assert_int_eq(client_status(&c), 200);
 	ck_assert_uint_eq(s.body_len, 5);
-	ck_assert_uint_eq(s.calls, 1);
-	ck_assert(!c.reset);
+	ck_assert_uint_eq(s.calls, 2);
+	ck_assert(!c.eof);
 	client_close(&c);
 	server_free(&s);
 }
@@ -219,6 +219,7 @@ END_TEST
 
 #define CHUNKED POST "Transfer-Encoding: chunked\r\n\r\n"
 #define HELLO	"GET /hello HTTP/1.1\r\n" HOST "\r\n"
+#define LAST	"GET /hello HTTP/1.1\r\n" HOST "Connection: close\r\n\r\n"
 
 /* The content of each good row is "hello". */
 static const struct {
@@ -296,13 +297,14 @@ START_TEST(chunks_are_strict_however_they_arrive)
 		int status = chunked[i / 2].status;
 		struct client c;
 
-		snprintf(text, sizeof(text), CHUNKED "%s" HELLO, chunked[i / 2].chunks);
+		snprintf(text, sizeof(text), CHUNKED "%s" LAST, chunked[i / 2].chunks);
 		c = send_split(&s, text, strlen(CHUNKED), i % 2 == 0 ? 1 : sizeof(text));
 		ck_assert_msg(client_status(&c) == status, "%s gives %s", text, c.text);
-		ck_assert_uint_eq(s.calls, status == 200);
-		ck_assert_uint_eq(client_answer_len(c.text, c.len), c.len);
+		ck_assert_uint_eq(s.calls, status == 200 ? 2 : 0);
 		if (status == 200)
-			ck_assert_str_eq(client_body(&c), "hello");
+			ck_assert_mem_eq(client_body(&c), "helloHTTP/1.1 200", 17);
+		else
+			ck_assert_uint_eq(client_answer_len(c.text, c.len), c.len);
 		client_close(&c);
 	}
 	server_free(&s);
@@ -313,16 +315,17 @@ START_TEST(a_pipeline_may_be_split_at_any_byte)
 {
 	static const char text[] =
 		POST "Content-Length: 40\r\n\r\n" HELLO "\r\n" HELLO CHUNKED
-		     "28;a=b\r\n" HELLO "\r\n0\r\nX: y\r\n\r\n" HELLO;
+		     "28;a=b\r\n" HELLO "\r\n0\r\nX: y\r\n\r\n" LAST;
 	struct server s;
 
 	server_new(&s, NULL, 100);
 	for (size_t first = 1; first < sizeof(text); first++) {
 		struct client c = send_split(&s, text, first, sizeof(text));
 
-		ck_assert_uint_eq(s.calls, 3);
+		ck_assert_uint_eq(s.calls, 4);
 		ck_assert_mem_eq(client_body(&c), HELLO "HTTP/1.1 200", 52);
-		ck_assert_str_eq(c.text + c.len - 40, HELLO);
+		ck_assert_ptr_nonnull(
+			strstr(client_body(&c) + 52, "\r\n\r\n" HELLO "HTTP/1.1 200"));
 		client_close(&c);
 	}
 	server_free(&s);
@@ -430,7 +433,7 @@ END_TEST
 SUITE_MAIN("http smuggling", refuses_heads_that_parsers_read_differently,
 	   an_empty_line_before_a_request_is_skipped, a_second_empty_line_is_refused,
 	   refuses_nul_in_a_head, refuses_a_bad_request_behind_a_good_one,
-	   a_chunked_body_is_served_and_ends_the_connection,
+	   a_chunked_body_is_served_and_keeps_the_connection,
 	   chunks_are_strict_however_they_arrive, a_pipeline_may_be_split_at_any_byte,
 	   limits_extensions_and_trailers, limits_the_head,
 	   a_refusal_is_readable_while_the_body_comes, reads_nothing_into_random_bytes)

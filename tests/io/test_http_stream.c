@@ -151,7 +151,7 @@ START_TEST(a_bad_body_never_ends)
 		{UPLOAD(CHUNKED) "1\r\nx\r\n4000000\r\n", false, 413},
 		{UPLOAD(CHUNKED) "1\r\nx\r\n0\r\n", true, 0},
 		{UPLOAD("Content-Length: 2\r\n") "x", true, 0},
-		{UPLOAD("Content-Length: 2\r\n") "x", false, 0}, /* it is late */
+		{UPLOAD("Content-Length: 2\r\n") "x", false, 408},
 	};
 
 	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
@@ -206,7 +206,7 @@ static const struct {
 	{GET("1.1"), 404, 3, "Content-Length: 3\r\n", "abc", "ab"},
 	{GET("1.0"), 200, 3, "Content-Length: 3\r\n", "abc", "ab"},
 	{GET("1.0"), 200, UNKNOWN, "Connection: close\r\n", "abc", NULL},
-	{GET("1.1"), 204, UNKNOWN, "Connection: close\r\n", "", ""},
+	{GET("1.1"), 204, UNKNOWN, "Keep-Alive: ", "", ""},
 	{"HEAD /held/a HTTP/1.1\r\n" HOST "\r\n", 200, 3, "Content-Length: 3\r\n", "",
 	 ""},
 };
@@ -225,6 +225,7 @@ START_TEST(a_stream_has_a_status_and_perhaps_a_length)
 		begin_stream(i);
 		send_text("c");
 		jsl_http_stream_end(s.held);
+		shutdown(c.fd, SHUT_WR);
 		ck_assert_ptr_nonnull(strstr(client_hear(&c, 0), streams[i].header));
 		ck_assert_int_eq(client_status(&c), streams[i].status);
 		ck_assert_str_eq(client_body(&c), streams[i].body);

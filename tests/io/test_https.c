@@ -353,6 +353,66 @@ START_TEST(large_answer_waits_for_its_client)
 }
 END_TEST
 
+static void tls_call(struct tls_client *c, struct server *s, const char *request)
+{
+	tls_connect(c, s, 0);
+	ck_assert_int_eq(tls_shake(c), 0);
+	tls_send(c, request);
+	RUN_UNTIL(s->base, s->held != NULL);
+}
+
+START_TEST(only_a_complete_stream_ends_with_close_notify)
+{
+	const struct jsl_http_call_response r = {.code = 200,
+						 .len = JSL_HTTP_UNKNOWN_LEN};
+	struct tls_client c;
+	struct server s;
+	struct files f;
+
+	https_new(&s, &f);
+	for (int fails = 0; fails < 2; fails++) {
+		struct jsl_stream_writer *w;
+
+		tls_call(&c, &s, "GET /call HTTP/1.0\r\n\r\n");
+		w = server_stream(&s, r);
+		ck_assert_int_eq(jsl_stream_write(w, "part", 4), 0);
+		TLS_UNTIL(&c, count(&c, "\r\n\r\npart") == 1);
+		jsl_stream_close(w, fails ? -EIO : 0);
+		TLS_UNTIL(&c, c.ended || c.cut);
+		ck_assert_int_eq(c.cut, fails);
+		tls_close(&c);
+	}
+	server_free(&s);
+	files_deinit(&f);
+}
+END_TEST
+
+START_TEST(a_tunnel_still_reads_after_its_close_notify)
+{
+	struct jsl_stream *upload;
+	struct jsl_bytes bytes;
+	struct tls_client c;
+	struct server s;
+	struct files f;
+
+	https_new(&s, &f);
+	s.pass.streaming.websocket = true;
+	tls_call(&c, &s, HANDSHAKE);
+	upload = jsl_stream_ref(jsl_http_call_stream(s.held));
+	jsl_stream_close(server_stream(&s, (struct jsl_http_call_response){.code = 101}),
+			 0);
+	TLS_UNTIL(&c, c.ended);
+	tls_send(&c, "bye");
+	ck_assert_int_eq(SSL_shutdown(c.ssl), 1);
+	RUN_UNTIL(s.base, jsl_stream_peek(upload, &bytes) == 1 && s.ends == 1);
+	ck_assert(bytes.len == 3 && s.end == JSL_HTTP_END_COMPLETE);
+	jsl_stream_unref(upload);
+	tls_close(&c);
+	server_free(&s);
+	files_deinit(&f);
+}
+END_TEST
+
 START_TEST(what_is_not_tls_gets_no_answer)
 {
 	struct jsl_http_stats stats;
@@ -495,7 +555,8 @@ END_TEST
 SUITE_MAIN("https", answers_behind_tls, refuses_behind_tls,
 	   pipelined_requests_are_answered_in_order, client_that_leaves_is_noticed,
 	   half_closed_client_gets_its_answer, large_answer_waits_for_its_client,
-	   what_is_not_tls_gets_no_answer, old_versions_are_refused,
-	   certificate_is_replaced_without_a_stop,
+	   only_a_complete_stream_ends_with_close_notify,
+	   a_tunnel_still_reads_after_its_close_notify, what_is_not_tls_gets_no_answer,
+	   old_versions_are_refused, certificate_is_replaced_without_a_stop,
 	   key_with_a_pass_phrase_does_not_replace_the_old_one,
 	   certificates_that_cannot_be_used_are_said_in_one_line)

@@ -188,6 +188,7 @@ static const struct jsl_conf__key limits_keys[] = {
 	U32("body-kb", gateway.body_kb, 1, 49152, 4096),
 	U64("queue-wait-ms", gateway.queue_wait_ms, 1, DAY_MS, 60000),
 	U32("connections", gateway.connections, 1, 1000000, 1000),
+	U32("streams", gateway.streams, 1, 1000000, 4096),
 	U64("request-ms", gateway.request_ms, 1, DAY_MS, 30000),
 	{0},
 };

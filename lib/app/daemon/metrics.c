@@ -352,6 +352,7 @@ void jsl_metrics_http(struct evbuffer *out, const struct jsl_http_stats *s)
 		{"http_displaced_total",
 		 "Idle or anonymous connections closed for new ones", s->displaced},
 		{"http_connections", "Open connections", s->connections},
+		{"http_streams", "Further connections with an open stream", s->streams},
 	};
 
 	PUT_ROWS(out, rows);

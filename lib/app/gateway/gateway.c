@@ -58,6 +58,7 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->leaderless_ms = conf->functions.leaderless_ms;
 	opts->request_ms = conf->gateway.request_ms;
 	opts->connections = conf->gateway.connections;
+	opts->streams = conf->gateway.streams;
 	opts->cache_bytes = (uint64_t)conf->cache.size_mb << 20;
 	opts->invalidate_on_leader_change = conf->cache.invalidate_on_leader_change;
 }
@@ -120,6 +121,7 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 	http.body_max = opts->body_max;
 	http.request_ms = opts->request_ms;
 	http.connections = opts->connections;
+	http.streams = opts->streams;
 	return jsl_http_new(&g->http, &http, errmsg, errmsg_size);
 }
 

@@ -4,9 +4,15 @@
  */
 
 #include <event2/event.h>
+#include <inttypes.h>
+#include <sys/resource.h>
 
 #include "app/gateway/gateway.h"
 #include "app/gateway/node.h"
+#include "base/log.h"
+#include "base/util.h"
+
+#define OTHER_DESCRIPTORS 256 /* for links, files and lingering connections */
 
 static void changed(struct daemon_node *owner)
 {
@@ -40,6 +46,30 @@ static int fail(struct gateway_node *n, int err, const char *errmsg)
 	return daemon_fail_start(n->owner->daemon->program, err, "%s", errmsg);
 }
 
+/*
+ * Streams must not use up the descriptors that other requests need. They still get a
+ * quarter of a limit that is too low even for the connections.
+ */
+static void fit_streams(struct jsl_gateway_opts *opts)
+{
+	uint64_t others = (uint64_t)opts->connections + OTHER_DESCRIPTORS, most;
+	struct rlimit limit;
+
+	if (getrlimit(RLIMIT_NOFILE, &limit) < 0)
+		return;
+	most = jsl_max(limit.rlim_cur - jsl_min(limit.rlim_cur, others),
+		       limit.rlim_cur / 4);
+	if (opts->streams <= most)
+		return;
+	jsl_log_write(&opts->log, JSL_LOG_WARN, "gateway",
+		      "the limit of %" PRIu64 " open files allows only %" PRIu64
+		      " of %" PRIu32 " streams: raise it to %" PRIu64
+		      " (LimitNOFILE= or ulimit -n), or lower streams in gateway-limits",
+		      (uint64_t)limit.rlim_cur, most, opts->streams,
+		      others + opts->streams);
+	opts->streams = (uint32_t)most;
+}
+
 static int listen_http(struct gateway_node *n)
 {
 	struct jsl_gateway_opts opts = JSL_GATEWAY_OPTS_INIT;
@@ -51,6 +81,7 @@ static int listen_http(struct gateway_node *n)
 	opts.log = n->owner->log;
 	opts.logfile = n->owner->logfile;
 	opts.cluster = jsl_gateway_cluster_node(n->node);
+	fit_streams(&opts);
 	r = jsl_gateway_new(&n->gateway, &opts, errmsg, sizeof(errmsg));
 	if (r < 0)
 		return fail(n, r, errmsg);

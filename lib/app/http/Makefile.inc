@@ -5,6 +5,7 @@ noinst_LTLIBRARIES += %D%/libjsl-http.la
 %C%_libjsl_http_la_LIBADD = $(EVENT_LIBS) $(CRYPTO_LIBS)
 %C%_libjsl_http_la_SOURCES = \
 	%D%/accept.c \
+	%D%/body.c \
 	%D%/bounds.c \
 	%D%/call.c %D%/call.h \
 	%D%/conn.c \
@@ -14,6 +15,7 @@ noinst_LTLIBRARIES += %D%/libjsl-http.la
 	%D%/ledger.c %D%/ledger.h \
 	%D%/parser.c %D%/parser.h \
 	%D%/proxy.c %D%/proxy.h \
+	%D%/pump.c \
 	%D%/range.c \
 	%D%/refusal.c \
 	%D%/reply.c \

@@ -13,8 +13,12 @@
 
 #include "app/http/http_int.h"
 #include "base/clock.h"
+#include "base/util.h"
 
 #define QUIET_US UINT64_C(60000000) /* between two reports of one key */
+
+#define BULK_BYTES  2048 /* smaller pieces, as in a chat, need no larger window */
+#define WINDOW_PART 16	 /* of its client's free WINDOWS, which one stream may take */
 
 static const struct {
 	const char *name, *unit, *remedy;
@@ -97,9 +101,11 @@ bool jsl_http_may_take(struct jsl_http_req *req, enum jsl_resource resource,
 		*s = (struct jsl_http_shortage){.status = 503};
 		snprintf(s->detail, sizeof(s->detail),
 			 "other clients leave this gateway no room for more %s: try "
-			 "again, "
-			 "or use another gateway",
-			 bounds[resource].unit);
+			 "again, or use another gateway%s",
+			 bounds[resource].unit,
+			 resource == JSL_RESOURCE_STREAMS
+				 ? ". The limit is streams in gateway-limits"
+				 : "");
 		return false;
 	}
 	report(req->conn->http, a, resource);
@@ -137,4 +143,74 @@ bool jsl_http_is_congested(const struct jsl_http *h)
 
 	return l->total[answers] > l->capacity[answers] &&
 	       l->admins.held[answers] > jsl_ledger_reserve(l, answers);
+}
+
+/* ---- streams ---- */
+
+static bool is_detached(const struct jsl_http_req *req)
+{
+	return req->conn->place.resource == JSL_RESOURCE_STREAMS;
+}
+
+static bool is_at_stream_quota(const struct jsl_http_req *req)
+{
+	uint32_t max = req->streaming.streams_max;
+
+	return max > 0 && jsl_http_account(req)->held[JSL_RESOURCE_STREAMS] >= max;
+}
+
+void jsl_http__try_detach(struct jsl_http_req *req)
+{
+	struct jsl_account *a = jsl_http_account(req);
+
+	if (!req->streaming.detaches || is_detached(req) || is_at_stream_quota(req) ||
+	    !fits(a, JSL_RESOURCE_STREAMS, 1))
+		return;
+	jsl_charge_set(&req->conn->place, a, JSL_RESOURCE_STREAMS, 1);
+	jsl_charge_release(&req->conn->call);
+}
+
+bool jsl_http__detach_or_refuse(struct jsl_http_req *req)
+{
+	struct jsl_http_shortage s = {.status = 429,
+				      .bound = bounds[JSL_RESOURCE_STREAMS].name};
+
+	jsl_http__try_detach(req);
+	if (is_detached(req))
+		return true;
+	if (!jsl_http__take_or_refuse(req, JSL_RESOURCE_STREAMS, 1))
+		return false;
+	report(req->conn->http, jsl_http_account(req), JSL_RESOURCE_STREAMS);
+	snprintf(s.detail, sizeof(s.detail),
+		 "the %s may have %" PRIu32 " open streams at this gateway: close some, "
+		 "or raise the key's field streams",
+		 req->is_stranger ? "key of the function's owner" : "key",
+		 req->streaming.streams_max);
+	jsl_http__refuse_shortage(req, &s);
+	return false;
+}
+
+/*
+ * Whenever a window has been used up, it is doubled or halved at most, towards its share
+ * of the free memory. A smaller window is charged only in the next round, because the
+ * writer keeps the room that it has until then.
+ */
+void jsl_http__window_advance(struct jsl_http_req *req, struct jsl_http__window *w,
+			      size_t len)
+{
+	struct jsl_account *a = jsl_http_account(req);
+	uint64_t bound, others, size;
+
+	w->moved += len >= BULK_BYTES ? len : 0;
+	if (w->moved < w->size)
+		return;
+	bound = jsl_account_bound(a, JSL_RESOURCE_WINDOWS);
+	others = a->held[JSL_RESOURCE_WINDOWS] - w->charge.amount;
+	size = JSL_STREAM_WINDOW_MIN + (bound - jsl_min(bound, others)) / WINDOW_PART;
+	size = jsl_min(size, jsl_min(2 * w->size, JSL_STREAM_WINDOW_MAX));
+	size = jsl_max(size, w->size / 2);
+	jsl_charge_set(&w->charge, a, JSL_RESOURCE_WINDOWS,
+		       jsl_max(size, w->size) - JSL_STREAM_WINDOW_MIN);
+	w->size = size;
+	w->moved = 0;
 }

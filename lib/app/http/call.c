@@ -133,6 +133,11 @@ bool jsl_http_is_call(const struct jsl_http_req *req)
 	return req->is_call;
 }
 
+bool jsl_http_is_websocket(const struct jsl_http_req *req)
+{
+	return req->is_websocket;
+}
+
 bool jsl_http_has_query(const struct jsl_http_req *req)
 {
 	return req->head.has_query;

@@ -26,6 +26,7 @@
 
 #define CHECK_MS       200 /* between two checks of a socket that is not read */
 #define LINGER_QUIET_S 2   /* without input, after which lingering ends */
+#define READS_MAX      8   /* at a time, so that other connections get their turn */
 
 static_assert(JSL_HTTP__LINE_MAX <= JSL_HTTP_HEAD_MAX, "the input holds a whole line");
 
@@ -56,8 +57,7 @@ static struct jsl_http__conn *victim(struct jsl_http *h, enum jsl_resource place
 
 /* ---- the request ---- */
 
-/* The input as one string. It is empty if memory is short. */
-static struct jsl_http__str input(struct jsl_http__conn *c)
+struct jsl_http__str jsl_http__input(struct jsl_http__conn *c)
 {
 	size_t len = evbuffer_get_length(c->in);
 	const char *data = len > 0 ? (const char *)evbuffer_pullup(c->in, -1) : "";
@@ -104,6 +104,7 @@ static int take_head(struct jsl_http__conn *c, size_t len)
 	jsl_http__match(&c->http->rules, &req->head, jsl_http_is_from_proxy(req),
 			&c->last_key, &req->match);
 	req->body = jsl_http__body_start(&req->head, req->match.body_max);
+	req->buffer_max = req->match.body_max;
 	return 0;
 }
 
@@ -161,31 +162,20 @@ static bool charge_request(struct jsl_http__conn *c)
 	return true;
 }
 
-/* Returns false after a refusal. Each chunk announces more of the body. */
-static bool charge_upload(struct jsl_http__conn *c, struct jsl_charge *charge,
-			  enum jsl_resource resource)
+/* A handshake is a stream at once, because all clients of a chat may reconnect together.
+ */
+static bool charge_connection(struct jsl_http__conn *c, const struct jsl_http_pass *pass)
 {
-	uint64_t announced = c->req.body.announced;
-
-	if (announced == charge->amount)
-		return true;
-	if (!jsl_http__take_or_refuse(&c->req, resource, announced - charge->amount))
-		return false;
-	jsl_charge_set(charge, c->place.account, resource, announced);
-	return true;
-}
-
-static bool charge_body(struct jsl_http__conn *c)
-{
-	if (c->req.is_call &&
-	    !charge_upload(c, &c->call_upload, JSL_RESOURCE_CALL_UPLOADS))
-		return false;
-	return !c->req.match.is_known ||
-	       charge_upload(c, &c->upload, JSL_RESOURCE_UPLOADS);
+	if (c->req.is_websocket && c->req.streaming.detaches)
+		return jsl_http__detach_or_refuse(&c->req);
+	return (!c->req.is_call || charge_call(c, pass->calls_max)) && charge_request(c);
 }
 
 static void release_request(struct jsl_http__conn *c)
 {
+	if (c->req.upload.is_stream)
+		jsl_http__upload_close(&c->req);
+	jsl_http__pump_close(&c->req);
 	jsl_charge_release(&c->upload);
 	jsl_charge_release(&c->call_upload);
 	jsl_charge_release(&c->call);
@@ -195,6 +185,13 @@ static void release_answer(struct jsl_http__conn *c)
 {
 	jsl_charge_release(&c->answer);
 	jsl_charge_release(&c->call_answer);
+}
+
+static void allow_streams(struct jsl_http_req *req, const struct jsl_http_streaming *s)
+{
+	req->streaming = *s;
+	req->is_websocket = s->websocket && jsl_http__is_handshake(&req->head);
+	req->body.max = req->match.body_max = jsl_max(req->buffer_max, s->body_max);
 }
 
 static void begin_request(struct jsl_http__conn *c, size_t head_len)
@@ -207,26 +204,26 @@ static void begin_request(struct jsl_http__conn *c, size_t head_len)
 		jsl_http__refuse_call(&c->req, &pass);
 		return;
 	}
+	if (c->req.is_call && !c->req.match.is_streamed)
+		allow_streams(&c->req, &pass.streaming);
 	if (status == 0)
 		status = check_request(c, &pass);
 	if (status != 0) {
 		jsl_http__refuse(&c->req, status);
 		return;
 	}
-	if (c->req.is_call && !charge_call(c, pass.calls_max))
-		return;
-	if (!charge_request(c))
+	if (!charge_connection(c, &pass))
 		return;
 	if (c->req.match.is_streamed)
 		call_handler(c);
-	else if (charge_body(c))
+	else
 		c->phase = JSL_HTTP__READING_BODY;
 }
 
 static void read_head(struct jsl_http__conn *c)
 {
 	struct jsl_http_req *req = &c->req;
-	struct jsl_http__str in = input(c);
+	struct jsl_http__str in = jsl_http__input(c);
 	int len;
 
 	/* Some old clients send an empty line behind a body (RFC 9112, 2.2). */
@@ -234,7 +231,7 @@ static void read_head(struct jsl_http__conn *c)
 		req->skipped_line = true;
 		req->scanned = 0;
 		(void)evbuffer_drain(c->in, 2);
-		in = input(c);
+		in = jsl_http__input(c);
 	}
 	len = jsl_http__head_end(in.p, in.len, req->scanned);
 	req->scanned = in.len;
@@ -244,68 +241,6 @@ static void read_head(struct jsl_http__conn *c)
 		jsl_http__refuse(req, -len);
 	else
 		c->closing |= c->eof;
-}
-
-/* The body is malformed or too large. A handler that has the request loses it. */
-static void refuse_body(struct jsl_http__conn *c, int status)
-{
-	struct jsl_http_req *req = &c->req;
-
-	if (req->streams) {
-		c->closing = true;
-		return;
-	}
-	jsl_http__refuse(req, status);
-	if (req->gone != NULL)
-		req->gone(req->arg);
-}
-
-/* A client with Expect waits for this before it sends the body. */
-static void invite_body(struct jsl_http__conn *c)
-{
-	struct jsl_http_req *req = &c->req;
-
-	if (req->head.expects_continue && jsl_http__has_body(&req->head) &&
-	    !req->streams && evbuffer_get_length(c->in) == 0)
-		jsl_http__add(req, c->out, "HTTP/1.1 100 Continue\r\n\r\n");
-	req->head.expects_continue = false;
-}
-
-/*
- * Move the body from the input to c->content. Returns true when the body is complete, or
- * c->content has @max bytes.
- */
-static bool read_content(struct jsl_http__conn *c, size_t max)
-{
-	struct jsl_http__body *body = &c->req.body;
-	struct jsl_http__str in = input(c), rest = in, content;
-	size_t room = max - evbuffer_get_length(c->content);
-	int n;
-
-	invite_body(c);
-	while ((n = jsl_http__body_next(body, rest, room, &content)) > 0) {
-		if (content.len > 0)
-			c->closing |=
-				evbuffer_add(c->content, content.p, content.len) < 0;
-		room -= content.len;
-		rest = (struct jsl_http__str){rest.p + n, rest.len - (size_t)n};
-	}
-	(void)evbuffer_drain(c->in, in.len - rest.len);
-	if (n < 0)
-		refuse_body(c, -n);
-	else if (body->state == JSL_HTTP__COMPLETE || room == 0)
-		return !c->closing;
-	else
-		c->closing |= c->eof;
-	return false;
-}
-
-static void read_body(struct jsl_http__conn *c)
-{
-	bool complete = read_content(c, SIZE_MAX);
-
-	if (is_in(c, JSL_HTTP__READING_BODY) && charge_body(c) && complete)
-		call_handler(c);
 }
 
 static void deliver_piece(struct jsl_http__conn *c)
@@ -322,38 +257,59 @@ static void deliver_piece(struct jsl_http__conn *c)
 	jsl_http__clear(c->content);
 }
 
+/* The response is known, and the rest of the request precedes the next request. */
+static bool discards_body(const struct jsl_http__conn *c)
+{
+	return is_in(c, JSL_HTTP__WRITING) && c->req.keep_alive &&
+	       c->req.body.state != JSL_HTTP__COMPLETE;
+}
+
 static void read_request(struct jsl_http__conn *c)
 {
+	struct jsl_http_req *req = &c->req;
+
 	if (is_in(c, JSL_HTTP__READING_HEAD))
 		read_head(c);
-	if (is_in(c, JSL_HTTP__READING_BODY))
-		read_body(c);
-	while (is_in(c, JSL_HTTP__HANDLING) && c->req.on_piece != NULL &&
-	       read_content(c, JSL_HTTP_PIECE_BYTES))
+	if (is_in(c, JSL_HTTP__READING_BODY) && jsl_http__collect_body(req))
+		call_handler(c);
+	while (is_in(c, JSL_HTTP__HANDLING) && req->on_piece != NULL &&
+	       jsl_http__collect_piece(req))
 		deliver_piece(c);
+	if (req->upload.is_stream && !c->closing)
+		jsl_http__upload_pump(req);
+	/* Many clients read an early response only after they have sent their body. */
+	if (is_in(c, JSL_HTTP__WRITING) && req->ends_early)
+		jsl_http__clear(c->in);
 }
 
 /* ---- the answer ---- */
 
-static void flush(struct jsl_http__conn *c)
+static bool pumps(const struct jsl_http__conn *c)
+{
+	return is_in(c, JSL_HTTP__HANDLING) && c->req.pump.on_end != NULL;
+}
+
+bool jsl_http__conn_flush(struct jsl_http__conn *c)
 {
 	size_t before = evbuffer_get_length(c->out);
 
 	if (!c->closing && jsl_http__send(c) < 0)
 		c->closing = true;
+	if (evbuffer_get_length(c->out) == before)
+		return false;
 	/* Progress restarts the writer's timeout. */
-	if (evbuffer_get_length(c->out) < before &&
-	    event_pending(c->writer, EV_WRITE, NULL))
+	if (event_pending(c->writer, EV_WRITE, NULL))
 		event_add(c->writer, &c->http->request_tv);
+	return true;
 }
 
 static void reset(struct jsl_http__conn *c)
 {
+	release_request(c);
 	free(c->req.text);
 	c->req = (struct jsl_http_req){.conn = c};
 	c->phase = JSL_HTTP__READING_HEAD;
 	jsl_http__clear(c->content);
-	release_request(c);
 	set_place(c, JSL_RESOURCE_SPARE);
 	stop_timer(c);
 }
@@ -383,6 +339,8 @@ static void end_request(struct jsl_http__conn *c)
 	bool keep_alive = c->req.keep_alive && !c->dismissed;
 	bool sends_more = c->req.ends_early || evbuffer_get_length(c->in) > 0;
 
+	if (c->req.ends_by_close)
+		jsl_http__reset_on_close(c, false);
 	reset(c);
 	if (!keep_alive && sends_more && !c->eof)
 		linger(c);
@@ -397,12 +355,15 @@ static bool write_answer(struct jsl_http__conn *c)
 	struct jsl_http_req *req = &c->req;
 
 	c->woken = false;
-	flush(c);
+	if (pumps(c))
+		jsl_http__pump(req);
+	else
+		jsl_http__conn_flush(c);
 	if (evbuffer_get_length(c->out) > 0)
 		return false;
 	c->unsent = 0;
 	release_answer(c);
-	if (is_in(c, JSL_HTTP__WRITING)) {
+	if (is_in(c, JSL_HTTP__WRITING) && !discards_body(c)) {
 		end_request(c);
 		return is_in(c, JSL_HTTP__READING_HEAD);
 	}
@@ -440,9 +401,28 @@ static void check_client(struct jsl_http__conn *c)
 		if ((req->checks & (req->checks - 1)) == 0)
 			jsl_http__add_probe(req);
 		req->checks++;
-		flush(c);
+		if (pumps(c))
+			jsl_http__conn_wake(c); /* the pump must see the output drain */
+		jsl_http__conn_flush(c);
 	}
-	c->closing |= (socket_events(c) & (POLLERR | POLLHUP)) != 0;
+	/* Two FINs are a hangup too, but the tunnel has yet to pass on the last bytes. */
+	c->closing |=
+		(socket_events(c) & (POLLERR | (req->pump.sent_fin ? 0 : POLLHUP))) != 0;
+}
+
+/*
+ * Not every stream has a byte to send ahead, and the other side of a tunnel may never
+ * close. So a half-closed stream may be silent only for request_ms, as with HAProxy's
+ * timeouts client-fin and server-fin.
+ */
+static bool is_abandoned(struct jsl_http__conn *c)
+{
+	struct jsl_http_req *req = &c->req;
+
+	if (!pumps(c) || !(c->eof || req->pump.sent_fin) ||
+	    evbuffer_get_length(c->out) > 0)
+		return false;
+	return (uint64_t)req->silent_checks++ * CHECK_MS * 1000 >= c->http->request_us;
 }
 
 /* ---- events ---- */
@@ -463,9 +443,14 @@ static enum jsl_http__timer timer_of(const struct jsl_http__conn *c)
 						      : JSL_HTTP__IDLE_TIMER;
 	case JSL_HTTP__READING_BODY: return JSL_HTTP__REQUEST_TIMER;
 	case JSL_HTTP__HANDLING:
-		if (c->req.on_piece != NULL)
+		/* Once both directions are open, the function decides about silence. */
+		if (c->req.on_piece != NULL ||
+		    (!c->req.streams && jsl_http__upload_room(&c->req) > 0))
 			return JSL_HTTP__REQUEST_TIMER;
-		return wants_input(c) ? JSL_HTTP__NO_TIMER : JSL_HTTP__CHECK_TIMER;
+		return wants_input(c) && !c->req.pump.sent_fin ? JSL_HTTP__NO_TIMER
+							       : JSL_HTTP__CHECK_TIMER;
+	case JSL_HTTP__WRITING:
+		return discards_body(c) ? JSL_HTTP__REQUEST_TIMER : JSL_HTTP__NO_TIMER;
 	case JSL_HTTP__LINGERING: return JSL_HTTP__LINGER_TIMER;
 	default: return JSL_HTTP__NO_TIMER;
 	}
@@ -493,6 +478,15 @@ static int set_timer(struct jsl_http__conn *c, enum jsl_http__timer timer)
 	c->due_us = now_us + (timer == JSL_HTTP__CHECK_TIMER ? CHECK_MS * 1000
 							     : c->http->request_us);
 	return c->armed_us != 0 && c->armed_us <= c->due_us ? 0 : arm(c, now_us);
+}
+
+/* Each byte earns time, but a client cannot save more than request_ms. */
+void jsl_http__conn_progress(struct jsl_http__conn *c, size_t bytes)
+{
+	if (c->running == JSL_HTTP__REQUEST_TIMER)
+		c->due_us =
+			jsl_min(c->due_us + (uint64_t)bytes * 1000000 / JSL_HTTP_RATE_MIN,
+				jsl_now_us() + c->http->request_us);
 }
 
 static int set_event(struct event *ev, bool wanted, const struct timeval *timeout)
@@ -540,19 +534,54 @@ void jsl_http__conn_wake(struct jsl_http__conn *c)
 		event_active(c->wake, EV_TIMEOUT, 0);
 }
 
-static void receive(struct jsl_http__conn *c)
+void jsl_http__on_stream(void *arg)
+{
+	jsl_http__conn_wake(arg);
+}
+
+/* A stream reads little more than it has room for. Returns the bytes that it has taken.
+ */
+static size_t receive_once(struct jsl_http__conn *c)
 {
 	char buf[JSL_HTTP__READ_BYTES];
-	ssize_t n = jsl_http__receive(c, buf);
+	size_t size = sizeof(buf), taken = 0;
+	ssize_t n;
 
+	if (c->req.upload.writer != NULL)
+		size = jsl_min(size, jsl_max(jsl_http__upload_room(&c->req),
+					     JSL_HTTP__RECORD_BYTES));
+	n = jsl_http__receive(c, buf, size);
 	if (n == -EAGAIN)
-		return;
-	if (n < 0 || (n == 0 && c->phase == JSL_HTTP__LINGERING))
+		return 0;
+	if (n < 0 || (n == 0 && c->phase == JSL_HTTP__LINGERING)) {
 		c->closing = true;
-	else if (n == 0)
+	} else if (n == 0) {
 		c->eof = true;
-	else if (c->phase != JSL_HTTP__LINGERING)
-		c->closing |= evbuffer_add(c->in, buf, (size_t)n) < 0;
+	} else if (c->phase != JSL_HTTP__LINGERING) {
+		taken = jsl_http__upload_directly(&c->req,
+						  (struct jsl_http__str){buf, (size_t)n});
+		if (taken < (size_t)n)
+			c->closing |=
+				evbuffer_add(c->in, buf + taken, (size_t)n - taken) < 0;
+	}
+	return taken;
+}
+
+/* After a large read of a stream, more bytes are probably waiting. */
+static void receive(struct jsl_http__conn *c)
+{
+	for (int i = 0; i < READS_MAX; i++)
+		if (receive_once(c) < JSL_HTTP__RECORD_BYTES ||
+		    jsl_http__upload_room(&c->req) == 0)
+			return;
+}
+
+/* A socket counts as writable only when much of it is free, which may take a slow reader
+ * long. So a stream tries to write before it gives up. */
+static void time_out_socket(struct jsl_http__conn *c)
+{
+	if (c->req.pump.on_end == NULL || !jsl_http__conn_flush(c))
+		c->closing = true;
 }
 
 static void on_socket(evutil_socket_t fd, short what, void *arg)
@@ -561,7 +590,7 @@ static void on_socket(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	if ((what & (EV_READ | EV_WRITE)) == 0)
-		c->closing = true;
+		time_out_socket(c);
 	else if ((what & EV_READ) != 0 || c->tls_wants_write)
 		receive(c);
 	serve(c);
@@ -580,7 +609,10 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		return;
 	if (c->running == JSL_HTTP__IDLE_TIMER || c->running == JSL_HTTP__REQUEST_TIMER)
 		c->http->stats.timeouts++;
-	c->closing |= c->running != JSL_HTTP__CHECK_TIMER;
+	if (c->running == JSL_HTTP__REQUEST_TIMER && c->phase != JSL_HTTP__READING_HEAD)
+		jsl_http__refuse_body(&c->req, 408);
+	else if (c->running != JSL_HTTP__CHECK_TIMER || is_abandoned(c))
+		c->closing = true;
 	c->running = JSL_HTTP__NO_TIMER;
 	serve(c);
 }
@@ -676,15 +708,15 @@ int jsl_http__conn_new(struct jsl_http *h, int fd, struct jsl_addr from)
 	return 0;
 }
 
-/* If the end of the connection would look like that of the body, it must be a reset. */
-static void close_socket(struct jsl_http__conn *c)
+static void report_gone(struct jsl_http_req *req)
 {
-	const struct linger at_once = {.l_onoff = 1};
+	const struct jsl_http__pump *p = &req->pump;
 
-	jsl_http__transport_deinit(c, c->phase < JSL_HTTP__HANDLING);
-	if (c->req.ends_by_close)
-		(void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof(at_once));
-	close(c->fd);
+	req->conn->http->stats.gone += p->on_end == NULL || p->end == JSL_HTTP_END_GONE;
+	if (p->on_end != NULL)
+		p->on_end(req->arg, p->end);
+	else if (req->gone != NULL)
+		req->gone(req->arg);
 }
 
 void jsl_http__conn_free(struct jsl_http__conn *c)
@@ -694,11 +726,8 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 	struct jsl_http *h = c->http;
 
 	jsl_list_remove(&c->node);
-	if (c->phase == JSL_HTTP__HANDLING) {
-		h->stats.gone++;
-		if (c->req.gone != NULL)
-			c->req.gone(c->req.arg);
-	}
+	if (c->phase == JSL_HTTP__HANDLING)
+		report_gone(&c->req);
 	release_request(c);
 	release_answer(c);
 	jsl_charge_release(&c->place);
@@ -708,7 +737,8 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 	for (size_t i = 0; i < JSL_COUNT(buffers); i++)
 		if (buffers[i] != NULL)
 			evbuffer_free(buffers[i]);
-	close_socket(c);
+	jsl_http__transport_deinit(c, c->phase < JSL_HTTP__HANDLING);
+	close(c->fd);
 	free(c->req.text);
 	explicit_bzero(&c->last_key, sizeof(c->last_key));
 	free(c);
@@ -726,8 +756,9 @@ void jsl_http_dismiss(struct jsl_http *h, const struct jsl_account *account)
 	jsl_list_foreach (it, &h->conns) {
 		struct jsl_http__conn *c =
 			jsl_container_of(it, struct jsl_http__conn, node);
+		bool has_stream = c->req.upload.is_stream || c->req.streams;
 
-		if (c->place.account != account || c->req.is_stranger)
+		if (c->place.account != account || (c->req.is_stranger && !has_stream))
 			continue;
 		c->dismissed = true;
 		c->closing |= c->phase == JSL_HTTP__READING_HEAD;

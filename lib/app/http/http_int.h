@@ -11,9 +11,11 @@
  *	parser.c    the syntax of a request
  *	route.c     the route of a request, and who may use it
  *	request.c   a request as its handler sees it
+ *	body.c      its body: whole, in pieces or as a stream
  *	call.c      requests that foreign code answers
  *	proxy.c     the client behind a reverse proxy
  *	reply.c     answers
+ *	pump.c      responses that come from a stream
  *	refusal.c   the server's own answers
  *	ledger.c    what each client holds
  *	bounds.c    whether a key may take more
@@ -23,13 +25,16 @@
 #include <event2/buffer.h>
 #include <event2/event.h>
 
+#include <jsl/stream.h>
+
 #include "app/http/call.h"
 #include "app/http/parser.h"
 #include "app/http/proxy.h"
 #include "base/list.h"
 #include "base/subnet.h"
 
-#define JSL_HTTP__READ_BYTES	(64u << 10) /* at a time; more than a record of TLS */
+#define JSL_HTTP__READ_BYTES	(64u << 10) /* at a time, at most */
+#define JSL_HTTP__RECORD_BYTES	(16u << 10) /* at least: a record of TLS */
 #define JSL_HTTP__LINGERING_MAX 64	    /* connections at once */
 #define JSL_HTTP__BEARER_MAX	64 /* bytes of a key that a connection remembers */
 
@@ -82,9 +87,11 @@ struct jsl_http {
 	struct event_base *base;
 	struct jsl_log log;
 	struct evconnlistener *listener;
-	struct event *retry;  /* accepts again after running out of descriptors */
-	bool shortage_logged; /* since the last connection */
-	struct event *idle;   /* reports the end of a drain */
+	struct event *retry;	/* accepts again after running out of descriptors */
+	bool shortage_logged;	/* since the last connection */
+	struct event *idle;	/* reports the end of a drain */
+	struct event *deadline; /* of the endless streams in a drain */
+	uint64_t drain_ms;
 	bool draining;
 	void (*drained)(void *arg);
 	void *drained_arg;
@@ -107,6 +114,34 @@ struct jsl_http {
 	char date[32]; /* date_s as text, or "" */
 };
 
+/** How many bytes a stream may buffer. */
+struct jsl_http__window {
+	size_t size;
+	size_t moved; /* since the size was last chosen */
+	struct jsl_charge charge;
+};
+
+/** The client's bytes as the stream of a call. */
+struct jsl_http__upload {
+	bool is_stream;			  /* also after its end */
+	struct jsl_stream *stream;	  /* until the response begins */
+	struct jsl_stream_writer *writer; /* NULL: further content is discarded */
+	struct jsl_http__window window;
+};
+
+/** The response of a call from a stream. */
+struct jsl_http__pump {
+	void (*on_end)(void *arg, enum jsl_http_end end); /* NULL: there is no pump */
+	enum jsl_http_end end;	   /* that is reported if the connection closes now */
+	struct jsl_stream *stream; /* NULL after its end */
+	struct jsl_http__window window;
+	size_t lent;	 /* bytes of the stream that the output refers to */
+	bool is_endless; /* a tunnel or an event stream */
+	bool sent_fin;	 /* of a tunnel whose client may still send */
+	bool has_length, holds_last;
+	uint8_t last; /* byte of the body */
+};
+
 /** A request and its answer. All but conn is zero when a request begins. */
 struct jsl_http_req {
 	struct jsl_http__conn *conn;
@@ -117,8 +152,16 @@ struct jsl_http_req {
 	struct jsl_http__head head;
 	struct jsl_http__route_match match;
 	struct jsl_http__body body;
-	bool is_call;	  /* the gate of its route has claimed it */
-	bool is_stranger; /* and admitted it without a credential */
+	uint64_t buffer_max; /* bytes; a larger body of a call is a stream */
+	int body_status;     /* 400 or 413 after an error in the body, or 0 */
+	bool is_call;	     /* the gate of its route has claimed it */
+	bool is_stranger;    /* and admitted it without a credential */
+
+	struct jsl_http_streaming streaming; /* from the pass of a call */
+	bool is_websocket;
+	struct jsl_http__upload upload;
+	struct jsl_http__pump pump;
+	unsigned int silent_checks; /* of a half-closed stream, since its last byte */
 
 	/* The callbacks of the handler count only in the phase HANDLING. */
 	jsl_http_gone_fn gone;
@@ -154,7 +197,7 @@ enum jsl_http__phase {
 enum jsl_http__timer {
 	JSL_HTTP__NO_TIMER,
 	JSL_HTTP__IDLE_TIMER,	 /* the start of a request */
-	JSL_HTTP__REQUEST_TIMER, /* its end, or that of a piece of its body */
+	JSL_HTTP__REQUEST_TIMER, /* the end of its head, or more of its body */
 	JSL_HTTP__CHECK_TIMER,	 /* the next check for a reset */
 	JSL_HTTP__LINGER_TIMER	 /* the client's end of the connection */
 };
@@ -182,7 +225,7 @@ struct jsl_http__conn {
 	bool closing;		  /* serve() will free it, and write nothing more */
 	bool dismissed;		  /* serve() will write once more, and then close it */
 	uint64_t unsent;	  /* bytes of the answer, until all of them are written */
-	/* Its last known client holds it as one of CONNECTIONS, SPARE or LINGERING. */
+	/* Its last known client holds it in CONNECTIONS, STREAMS, SPARE or LINGERING. */
 	struct jsl_charge place;
 	struct jsl_charge upload, answer;
 	struct jsl_charge call, call_upload, call_answer; /* in addition, for a call */
@@ -200,6 +243,11 @@ static inline uint32_t jsl_http__count_connections(const struct jsl_http *h)
 static inline void jsl_http__clear(struct evbuffer *buf)
 {
 	(void)evbuffer_drain(buf, evbuffer_get_length(buf));
+}
+
+static inline bool jsl_http__is_tunnel(const struct jsl_http_req *req)
+{
+	return req->status == 101;
 }
 
 /* ---- server.c ---- */
@@ -221,6 +269,52 @@ void jsl_http__conn_wake(struct jsl_http__conn *c);
 /** True if the connection has a request for which a drain waits. */
 bool jsl_http__conn_is_busy(const struct jsl_http__conn *c);
 
+/** The callback of both streams: it wakes the connection @arg. */
+void jsl_http__on_stream(void *arg);
+
+/** The input as one string. It is empty if memory is short. */
+struct jsl_http__str jsl_http__input(struct jsl_http__conn *c);
+
+/** Give the client more time for its body, because @bytes of content have arrived. */
+void jsl_http__conn_progress(struct jsl_http__conn *c, size_t bytes);
+
+/** Write as much of the output as the socket takes. Returns true if it took any. */
+bool jsl_http__conn_flush(struct jsl_http__conn *c);
+
+/* ---- body.c ---- */
+
+/** Read on. Returns true when the body is complete, or has become a stream. */
+bool jsl_http__collect_body(struct jsl_http_req *req);
+
+/** Read on. Returns true when c->content is the next piece. */
+bool jsl_http__collect_piece(struct jsl_http_req *req);
+
+/** Send 100 Continue, if the client waits for it. */
+void jsl_http__invite_body(struct jsl_http_req *req);
+
+/** The body is late, malformed or too large. A handler that has the request loses it. */
+void jsl_http__refuse_body(struct jsl_http_req *req, int status);
+
+/** Move the input to the stream of a call, and end that stream when it is time. */
+void jsl_http__upload_pump(struct jsl_http_req *req);
+
+/** The bytes of content that this stream can take from the client now; 0 without it. */
+size_t jsl_http__upload_room(const struct jsl_http_req *req);
+
+/** Let new @bytes bypass the input buffer. Returns how many of them were taken. */
+size_t jsl_http__upload_directly(struct jsl_http_req *req, struct jsl_http__str bytes);
+
+/** Release the stream. It fails unless it has ended. */
+void jsl_http__upload_close(struct jsl_http_req *req);
+
+/* ---- pump.c ---- */
+
+/** Write the output and the stream to the socket, and end the response after them. */
+void jsl_http__pump(struct jsl_http_req *req);
+
+/** Release the stream, if any. Bytes that the output has borrowed become invalid. */
+void jsl_http__pump_close(struct jsl_http_req *req);
+
 /* ---- transport.c ---- */
 
 /** Load the certificate, if there is one. Returns as jsl_http_reload(). */
@@ -234,10 +328,16 @@ int jsl_http__transport_init(struct jsl_http__conn *c);
 void jsl_http__transport_deinit(struct jsl_http__conn *c, bool orderly);
 
 /** Returns the number of bytes read; 0 at the end; -EAGAIN; another -errno. */
-ssize_t jsl_http__receive(struct jsl_http__conn *c, char buf[JSL_HTTP__READ_BYTES]);
+ssize_t jsl_http__receive(struct jsl_http__conn *c, char *buf, size_t size);
 
 /** Move some of c->out into the socket, if that has room. Returns 0 or -errno. */
 int jsl_http__send(struct jsl_http__conn *c);
+
+/** End the sending side in good order. The client may continue to send. */
+void jsl_http__shutdown(struct jsl_http__conn *c);
+
+/** Choose whether closing the socket resets the connection, also if the process dies. */
+void jsl_http__reset_on_close(struct jsl_http__conn *c, bool resets);
 
 /* ---- route.c ---- */
 
@@ -271,10 +371,23 @@ int jsl_http__set_proxies(struct jsl_http__rules *rules,
 bool jsl_http__may_call(struct jsl_http_req *req, uint32_t calls_max,
 			struct jsl_http_shortage *ret_shortage);
 
+/** Count a call as one of STREAMS from now on, if its pass and the limits allow that. */
+void jsl_http__try_detach(struct jsl_http_req *req);
+
+/** The same for a call that must be counted so. Returns false after a refusal. */
+bool jsl_http__detach_or_refuse(struct jsl_http_req *req);
+
+/** A piece of @len bytes has passed through @w. This may change its size. */
+void jsl_http__window_advance(struct jsl_http_req *req, struct jsl_http__window *w,
+			      size_t len);
+
 /* ---- reply.c and refusal.c ---- */
 
 /** Append @text to a buffer of the connection. */
 void jsl_http__add(struct jsl_http_req *req, struct evbuffer *to, const char *text);
+
+/** Add @piece to a streamed response. With @borrows it must live until it is written. */
+void jsl_http__add_piece(struct jsl_http_req *req, struct jsl_bytes piece, bool borrows);
 
 /** Send the next byte of the answer ahead of its time, if that byte is certain. */
 void jsl_http__add_probe(struct jsl_http_req *req);

@@ -115,7 +115,8 @@ uint64_t jsl_ledger_reserve(const struct jsl_ledger *l, enum jsl_resource resour
 
 static bool is_of_calls(enum jsl_resource resource)
 {
-	return resource >= JSL_RESOURCE_CALLS && resource <= JSL_RESOURCE_CALL_ANSWERS;
+	return (resource >= JSL_RESOURCE_CALLS && resource <= JSL_RESOURCE_STREAMS) ||
+	       resource == JSL_RESOURCE_WINDOWS;
 }
 
 uint64_t jsl_account_bound(const struct jsl_account *a, enum jsl_resource resource)

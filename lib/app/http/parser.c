@@ -235,6 +235,7 @@ static void parse_connection(struct jsl_http__head *head, struct jsl_http__str o
 
 		head->close |= jsl_http__str_is(option, "close");
 		head->keep_alive |= jsl_http__str_is(option, "keep-alive");
+		head->upgrade |= jsl_http__str_is(option, "upgrade");
 	}
 }
 
@@ -311,6 +312,38 @@ int jsl_http__head_parse(struct jsl_http__head *head, char *text, size_t len)
 	}
 	/* Some parsers read the body of a HEAD as the next request. */
 	return head->is_head && jsl_http__has_body(head) ? 400 : 0;
+}
+
+/* ---- WebSocket ---- */
+
+/* The value of the header @name, or "" unless there is exactly one. */
+static const char *only_header(const struct jsl_http__head *head, const char *name)
+{
+	const char *value = NULL;
+
+	for (size_t i = 0; i < head->n_headers; i++)
+		if (strcasecmp(head->headers[i].name, name) == 0)
+			value = value == NULL ? head->headers[i].value : "";
+	return value != NULL ? value : "";
+}
+
+/* 16 bytes in Base64. */
+static bool is_nonce(const char *text)
+{
+	size_t n = 0;
+
+	while (isalnum((unsigned char)text[n]) || text[n] == '+' || text[n] == '/')
+		n++;
+	return n == 22 && strcmp(text + n, "==") == 0;
+}
+
+bool jsl_http__is_handshake(const struct jsl_http__head *head)
+{
+	return head->upgrade && head->minor > 0 && strcmp(head->method, "GET") == 0 &&
+	       !jsl_http__has_body(head) &&
+	       strcasecmp(only_header(head, "Upgrade"), "websocket") == 0 &&
+	       strcmp(only_header(head, "Sec-WebSocket-Version"), "13") == 0 &&
+	       is_nonce(only_header(head, "Sec-WebSocket-Key"));
 }
 
 /* ---- the body (RFC 9112, 7.1) ---- */

@@ -37,7 +37,7 @@ struct jsl_http__head {
 	bool is_head;			/* the method is HEAD */
 	bool has_length, chunked;
 	uint64_t length;
-	bool close, keep_alive; /* the options in Connection */
+	bool close, keep_alive, upgrade; /* the options in Connection */
 	bool expects_continue, expects_other;
 	unsigned int n_host, n_origin, n_auth;
 	struct jsl_http__str host; /* of the target if that has one, else the header */
@@ -69,6 +69,9 @@ static inline bool jsl_http__has_body(const struct jsl_http__head *head)
 {
 	return head->chunked || head->length > 0;
 }
+
+/** True if @head is the opening handshake of a WebSocket (RFC 6455, 4.2.1). */
+bool jsl_http__is_handshake(const struct jsl_http__head *head);
 
 /** The position in a body. */
 struct jsl_http__body {

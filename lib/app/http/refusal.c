@@ -55,6 +55,8 @@ static const char *body_setting(const struct jsl_http_req *req)
 {
 	if (req->match.is_streamed)
 		return req->match.route->streams.setting;
+	if (req->streaming.body_setting != NULL)
+		return req->streaming.body_setting;
 	if (req->body.max == req->conn->http->rules.body_max)
 		return "body-kb in gateway-limits";
 	return NULL;
@@ -85,6 +87,15 @@ static void explain_413(const struct jsl_http_req *req, char detail[JSL_HTTP_DET
 		snprintf(detail + len, JSL_HTTP_DETAIL_MAX - (size_t)len,
 			 ". A body with Content-Type: %s may be larger",
 			 req->match.route->streams.types[0]);
+}
+
+static void explain_408(const struct jsl_http_req *req, char detail[JSL_HTTP_DETAIL_MAX])
+{
+	snprintf(
+		detail, JSL_HTTP_DETAIL_MAX,
+		"the body has stalled, or fallen behind %d bytes per second, for %" PRIu64
+		" ms: send it faster, or raise request-ms in gateway-limits",
+		JSL_HTTP_RATE_MIN, req->conn->http->request_us / 1000);
 }
 
 static const char *reason(const struct jsl_http_req *req, int status)
@@ -146,6 +157,7 @@ static const char *problem_code(const struct jsl_http_req *req, int status)
 	case 403: return "forbidden";
 	case 404: return "not_found";
 	case 405: return "method";
+	case 408: return "too_slow";
 	case 413: return "too_large";
 	case 429: return "quota";
 	case 503: return req->match.key_status == 503 ? "no_leader" : "full";
@@ -207,6 +219,8 @@ void jsl_http__refuse(struct jsl_http_req *req, int status)
 
 	if (status == 403 && (!req->match.origin_ok || !req->match.host_ok))
 		explain_403(req, detail);
+	else if (status == 408)
+		explain_408(req, detail);
 	else if (status == 413)
 		explain_413(req, detail);
 	else

@@ -17,6 +17,8 @@
 #include "base/cleanup.h"
 #include "base/util.h"
 
+#define DISCARD_MAX (256u << 10) /* bytes of an unread body; see reads_to_end() */
+
 /* The start of every answer. */
 #define PROTOCOL "HTTP/1."
 
@@ -26,6 +28,7 @@
 const char *jsl_http_phrase(int status)
 {
 	switch (status) {
+	case 101: return "Switching Protocols";
 	case 200: return "OK";
 	case 201: return "Created";
 	case 202: return "Accepted";
@@ -44,6 +47,7 @@ const char *jsl_http_phrase(int status)
 	case 404: return "Not Found";
 	case 405: return "Method Not Allowed";
 	case 406: return "Not Acceptable";
+	case 408: return "Request Timeout";
 	case 409: return "Conflict";
 	case 410: return "Gone";
 	case 412: return "Precondition Failed";
@@ -131,20 +135,39 @@ static const char *date(struct jsl_http *h)
 }
 
 /*
- * A connection serves another request only if the end of this one is beyond doubt. A
- * proxy could disagree about the end of a chunked body. A server that stops sends its
+ * True if the rest of the request will be read, although the response begins. A function
+ * may read its body while it streams, and a short rest is cheaper than a new connection.
+ */
+static bool reads_to_end(const struct jsl_http_req *req)
+{
+	const struct jsl_http__head *head = &req->head;
+
+	if (req->body.state == JSL_HTTP__COMPLETE)
+		return true;
+	if (!req->upload.is_stream || head->expects_continue || head->close ||
+	    head->minor == 0)
+		return false;
+	return req->streams || (!head->chunked && req->body.left <= DISCARD_MAX);
+}
+
+/*
+ * A connection serves another request only if the end of this one is beyond doubt. After
+ * a refused handshake, a proxy could take it for a tunnel. A server that stops sends its
  * callers elsewhere, because it would refuse their next call (W9).
  */
 static void set_connection(struct jsl_http_req *req)
 {
 	const struct jsl_http__head *head = &req->head;
 
-	req->ends_early = req->refused || req->streams || head->chunked ||
-			  req->conn->dismissed || req->body.state != JSL_HTTP__COMPLETE ||
+	req->ends_early = req->refused || req->ends_by_close || req->is_websocket ||
+			  req->conn->dismissed || !reads_to_end(req) ||
 			  (req->is_call && req->conn->http->draining);
 	req->keep_alive =
 		!req->ends_early && !head->close && (head->minor > 0 || head->keep_alive);
-	if (req->keep_alive) {
+	if (jsl_http__is_tunnel(req)) {
+		jsl_http_set(req, "Upgrade", "websocket");
+		jsl_http_set(req, "Connection", "Upgrade");
+	} else if (req->keep_alive) {
 		if (head->minor == 0)
 			jsl_http_set(req, "Connection", "keep-alive");
 		jsl_http_set(req, "Keep-Alive", req->conn->http->keep_alive);
@@ -163,6 +186,10 @@ static void set_length(struct jsl_http_req *req, uint64_t len)
 	} else if (req->has_content && req->head.minor > 0) {
 		req->chunked = true;
 		jsl_http_set(req, "Transfer-Encoding", "chunked");
+	} else if (req->has_content) {
+		/* A FIN would make a cut body look complete. */
+		req->ends_by_close = true;
+		jsl_http__reset_on_close(req->conn, true);
 	}
 }
 
@@ -182,9 +209,10 @@ static void add_status_line(struct jsl_http_req *req, int code)
 static void add_head(struct jsl_http_req *req, int code, const char *type, uint64_t len)
 {
 	struct jsl_http__conn *c = req->conn;
-	bool has_length = code != 204 && code != 304;
+	bool has_length = code != 101 && code != 204 && code != 304;
 
-	assert(c->phase == JSL_HTTP__HANDLING && code >= 200 && code <= 999);
+	assert(c->phase == JSL_HTTP__HANDLING && (code >= 200 || code == 101) &&
+	       code <= 999);
 	req->status = code;
 	req->has_content = has_length && !req->head.is_head;
 	jsl_http_set(req, "Date", date(c->http));
@@ -347,8 +375,6 @@ void jsl_http_reply_stream(struct jsl_http_req *req, int code, const char *type,
 	req->taken = taken;
 	req->unstreamed = len;
 	add_head(req, code, type, len);
-	req->ends_by_close =
-		req->has_content && !req->chunked && len == JSL_HTTP_UNKNOWN_LEN;
 	jsl_http__conn_wake(req->conn);
 	jsl_http__check_drain(req->conn->http);
 }
@@ -376,6 +402,35 @@ static bool takes_piece(struct jsl_http_req *req, size_t len)
 	return !c->dismissed;
 }
 
+static void begin_piece(struct jsl_http_req *req, size_t len)
+{
+	req->unstreamed -= len;
+	req->probes = 0;
+	if (req->chunked)
+		check(req, evbuffer_add_printf(req->conn->out, "%zx\r\n", len));
+}
+
+static void add_bytes(struct jsl_http_req *req, const void *data, size_t len,
+		      bool borrows)
+{
+	struct evbuffer *out = req->conn->out;
+
+	check(req, borrows ? evbuffer_add_reference(out, data, len, NULL, NULL)
+			   : evbuffer_add(out, data, len));
+}
+
+void jsl_http__add_piece(struct jsl_http_req *req, struct jsl_bytes piece, bool borrows)
+{
+	if (piece.len == 0)
+		return;
+	req->conn->http->stats.bytes_out += piece.len;
+	begin_piece(req, piece.len);
+	add_bytes(req, piece.data, piece.len, borrows);
+	/* A copy behind a borrowed piece would get a buffer of that piece's size. */
+	if (req->chunked)
+		add_bytes(req, "\r\n", 2, borrows);
+}
+
 void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf)
 {
 	struct evbuffer *out = req->conn->out;
@@ -387,11 +442,8 @@ void jsl_http_stream_send(struct jsl_http_req *req, struct evbuffer *buf)
 		jsl_http__clear(buf);
 		return;
 	}
-	req->unstreamed -= len;
 	req->owes_taken = true;
-	req->probes = 0;
-	if (req->chunked)
-		check(req, evbuffer_add_printf(out, "%zx\r\n", len));
+	begin_piece(req, len);
 	if (req->has_content) {
 		count_content(req, len);
 		check(req, evbuffer_add_buffer(out, buf));
@@ -406,6 +458,8 @@ void jsl_http_stream_end(struct jsl_http_req *req)
 	assert(req->streams);
 	if (req->chunked)
 		jsl_http__add(req, req->conn->out, "0\r\n\r\n");
+	else if (req->has_content && req->unstreamed > 0)
+		req->keep_alive = false;
 	finish(req);
 }
 

@@ -57,7 +57,7 @@ struct jsl_bytes jsl_http_body(struct jsl_http_req *req)
 
 void jsl_http_drop_body(struct jsl_http_req *req)
 {
-	if (req->match.is_streamed)
+	if (req->match.is_streamed || req->upload.is_stream)
 		return;
 	jsl_http__clear(req->conn->content);
 	jsl_charge_release(&req->conn->upload);

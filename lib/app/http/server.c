@@ -126,8 +126,28 @@ void jsl_http__check_drain(struct jsl_http *h)
 	event_active(h->idle, EV_TIMEOUT, 0);
 }
 
+/* This repeats, because a call that is still open may begin a stream later. */
+static void on_deadline(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_http *h = arg;
+
+	(void)fd;
+	(void)what;
+	jsl_list_foreach_safe (it, &h->conns) {
+		struct jsl_http__conn *c =
+			jsl_container_of(it, struct jsl_http__conn, node);
+
+		if (c->req.pump.is_endless)
+			jsl_http__conn_free(c);
+	}
+}
+
 void jsl_http_drain(struct jsl_http *h, void (*fn)(void *arg), void *arg)
 {
+	const struct timeval tv = {(time_t)(h->drain_ms / 1000),
+				   (suseconds_t)(h->drain_ms % 1000 * 1000)};
+
+	event_add(h->deadline, &tv);
 	h->draining = true;
 	h->drained = fn;
 	h->drained_arg = arg;
@@ -186,7 +206,7 @@ static int set_origins(struct jsl_http__rules *rules, const struct jsl_http_opts
 	return 0;
 }
 
-static void set_capacities(uint64_t *capacity, uint32_t connections)
+static void set_capacities(uint64_t *capacity, uint32_t connections, uint32_t streams)
 {
 	capacity[JSL_RESOURCE_CONNECTIONS] = connections;
 	capacity[JSL_RESOURCE_SPARE] = connections;
@@ -197,6 +217,8 @@ static void set_capacities(uint64_t *capacity, uint32_t connections)
 	capacity[JSL_RESOURCE_CALLS] = jsl_max(connections / 2, 1);
 	capacity[JSL_RESOURCE_CALL_UPLOADS] = JSL_HTTP_UPLOADS_MAX / 2;
 	capacity[JSL_RESOURCE_CALL_ANSWERS] = JSL_HTTP_UNSENT_MAX / 2;
+	capacity[JSL_RESOURCE_STREAMS] = streams;
+	capacity[JSL_RESOURCE_WINDOWS] = JSL_HTTP_WINDOWS_MAX;
 }
 
 static int set_rules(struct jsl_http *h, const struct jsl_http_opts *opts)
@@ -227,7 +249,8 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 	h->base = opts->base;
 	h->log = opts->log;
 	h->addr = opts->addr;
-	set_capacities(h->ledger->capacity, opts->connections);
+	set_capacities(h->ledger->capacity, opts->connections, opts->streams);
+	h->drain_ms = opts->drain_ms;
 	h->on_bound = opts->on_bound;
 	h->request_us = opts->request_ms * 1000;
 	h->request_tv.tv_sec = (time_t)(opts->request_ms / 1000);
@@ -250,8 +273,9 @@ static int make_events(struct jsl_http *h)
 
 	h->retry = evtimer_new(h->base, on_retry, h);
 	h->idle = event_new(h->base, -1, 0, on_idle, h);
+	h->deadline = event_new(h->base, -1, EV_PERSIST, on_deadline, h);
 	common = event_base_init_common_timeout(h->base, &h->request_tv);
-	if (h->retry == NULL || h->idle == NULL)
+	if (h->retry == NULL || h->idle == NULL || h->deadline == NULL)
 		return -ENOMEM;
 	/* Timers of equal length share a queue, which is cheaper. */
 	if (common != NULL)
@@ -323,6 +347,8 @@ void jsl_http_free(struct jsl_http *h)
 		event_free(h->retry);
 	if (h->idle != NULL)
 		event_free(h->idle);
+	if (h->deadline != NULL)
+		event_free(h->deadline);
 	jsl_http__tls_drop(h);
 	for (size_t i = 0; i < h->rules.n_origins; i++)
 		free(h->rules.origins[i]);
@@ -350,4 +376,5 @@ void jsl_http_stats(const struct jsl_http *h, struct jsl_http_stats *ret_stats)
 {
 	*ret_stats = h->stats;
 	ret_stats->connections = jsl_http__count_connections(h);
+	ret_stats->streams = (uint32_t)h->ledger->total[JSL_RESOURCE_STREAMS];
 }

@@ -159,18 +159,18 @@ static int socket_error(void)
 	return errno == EINTR ? -EAGAIN : -errno;
 }
 
-ssize_t jsl_http__receive(struct jsl_http__conn *c, char buf[JSL_HTTP__READ_BYTES])
+ssize_t jsl_http__receive(struct jsl_http__conn *c, char *buf, size_t size)
 {
 	ssize_t n;
 	int code;
 
 	if (c->ssl == NULL) {
-		n = recv(c->fd, buf, JSL_HTTP__READ_BYTES, 0);
+		n = recv(c->fd, buf, size, 0);
 		return n < 0 ? socket_error() : n;
 	}
 	/* @buf holds a whole record, so no input stays in libssl unseen by the loop. */
 	ERR_clear_error();
-	n = SSL_read(c->ssl, buf, JSL_HTTP__READ_BYTES);
+	n = SSL_read(c->ssl, buf, (int)size);
 	code = n > 0 ? SSL_ERROR_NONE : tls_error(c, (int)n);
 	c->tls_wants_write = code == SSL_ERROR_WANT_WRITE;
 	switch (code) {
@@ -223,12 +223,31 @@ int jsl_http__send(struct jsl_http__conn *c)
 	return r == -EAGAIN ? 0 : r;
 }
 
-void jsl_http__transport_deinit(struct jsl_http__conn *c, bool orderly)
+static void send_close_notify(struct jsl_http__conn *c)
 {
-	if (c->ssl != NULL && orderly && SSL_is_init_finished(c->ssl)) {
+	if (c->ssl != NULL && SSL_is_init_finished(c->ssl)) {
 		(void)SSL_shutdown(c->ssl);
 		ERR_clear_error();
 	}
+}
+
+void jsl_http__shutdown(struct jsl_http__conn *c)
+{
+	send_close_notify(c);
+	(void)shutdown(c->fd, SHUT_WR);
+}
+
+void jsl_http__reset_on_close(struct jsl_http__conn *c, bool resets)
+{
+	const struct linger linger = {.l_onoff = resets};
+
+	(void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger));
+}
+
+void jsl_http__transport_deinit(struct jsl_http__conn *c, bool orderly)
+{
+	if (orderly)
+		send_close_notify(c);
 	SSL_free(c->ssl);
 	c->ssl = NULL;
 	c->tls_wants_write = false;
