@@ -12,6 +12,7 @@
 #include "config.h"
 
 #include <ctype.h>
+#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -34,7 +35,9 @@ static struct jsl_http *http;
 static struct {
 	struct jsl_http_req *req;
 	uint64_t sum;
-	void (*next)(void); /* what the handler does after this turn of the loop */
+	void (*next)(void);	   /* what the handler does after this turn of the loop */
+	struct jsl_stream *upload; /* of a call, until its end */
+	struct jsl_stream_writer *response; /* likewise */
 } open_request;
 
 /* ---- the handlers ---- */
@@ -58,11 +61,20 @@ static void add_header(void *arg, const char *name, const char *value)
 	add_text(value);
 }
 
+static void drop_upload(void)
+{
+	if (open_request.upload != NULL)
+		jsl_stream_on_readable(open_request.upload, NULL, NULL);
+	jsl_stream_unref(jsl_steal(&open_request.upload));
+}
+
 static void on_gone(void *arg)
 {
 	(void)arg;
 	MUST(jsl_steal(&open_request.req) != NULL);
 	open_request.next = NULL;
+	drop_upload();
+	jsl_stream_close(jsl_steal(&open_request.response), -EIO);
 }
 
 static void begin(struct jsl_http_req *req)
@@ -157,6 +169,91 @@ static void on_stream(void *arg, struct jsl_http_req *req)
 	evbuffer_free(buf);
 }
 
+/* ---- calls, whose response is a stream ---- */
+
+static bool gate(void *arg, const struct jsl_http_req *req,
+		 struct jsl_http_pass *ret_pass)
+{
+	(void)arg;
+	ret_pass->streaming = (struct jsl_http_streaming){
+		.body_max = 2 * JSL_HTTP_PIECE_BYTES,
+		.is_eager = jsl_http_has_query(req),
+		.websocket = true,
+		.detaches = true,
+	};
+	return true;
+}
+
+static void on_end(void *arg, enum jsl_http_end end)
+{
+	MUST(end != JSL_HTTP_END_FAILED);
+	on_gone(arg);
+}
+
+static void write_sum(void *arg)
+{
+	char text[32];
+	int len = snprintf(text, sizeof(text), "sum %016" PRIx64, open_request.sum);
+
+	(void)arg;
+	if (jsl_stream_write(open_request.response, text, (size_t)len) != -EAGAIN)
+		jsl_stream_close(jsl_steal(&open_request.response), 0);
+}
+
+/* The header Announce has the length of the response, which may be wrong. */
+static void begin_response(int code)
+{
+	const char *len = jsl_http_header(open_request.req, "Announce");
+	struct jsl_http_call_response r = {
+		.code = code,
+		.len = len != NULL ? strtoull(len, NULL, 10) : JSL_HTTP_UNKNOWN_LEN,
+		.on_end = on_end,
+	};
+
+	MUST(jsl_stream_new(&r.stream, &open_request.response, base) == 0);
+	MUST(jsl_http_reply_call_stream(open_request.req, &r));
+	jsl_stream_unref(r.stream);
+}
+
+static void finish_call(void)
+{
+	drop_upload();
+	if (open_request.response == NULL)
+		begin_response(200);
+	jsl_stream_on_writable(open_request.response, write_sum, NULL);
+}
+
+static void on_readable(void *arg)
+{
+	struct jsl_bytes bytes;
+	int r;
+
+	(void)arg;
+	while ((r = jsl_stream_peek(open_request.upload, &bytes)) == 1) {
+		add(bytes.data, bytes.len);
+		jsl_stream_consume(open_request.upload, bytes.len);
+	}
+	if (r == 0)
+		finish_call();
+}
+
+static void on_call(void *arg, struct jsl_http_req *req)
+{
+	(void)arg;
+	begin(req);
+	open_request.upload = jsl_stream_ref(jsl_http_call_stream(req));
+	if (open_request.upload == NULL) {
+		add(jsl_http_body(req).data, jsl_http_body(req).len);
+		finish_call();
+		return;
+	}
+	jsl_stream_on_readable(open_request.upload, on_readable, NULL);
+	if (jsl_http_is_websocket(req))
+		begin_response(101);
+}
+
+/* ---- the server ---- */
+
 static void start(void)
 {
 	static char *origins[] = {(char *)FUZZ_ORIGIN};
@@ -177,6 +274,7 @@ static void start(void)
 		 .fn = on_later,
 		 .streams = {2 * FILL_BYTES}},
 		{.method = JSL_HTTP_ANY, .path = "/stream", .fn = on_stream},
+		{.method = JSL_HTTP_ANY, .path = "/call", .fn = on_call, .gate = gate},
 	};
 	struct jsl_http_opts opts = JSL_HTTP_OPTS_INIT;
 	char errmsg[256];
