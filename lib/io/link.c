@@ -286,21 +286,19 @@ static void unref(const void *data, size_t len, void *blob)
 	jsl_blob_unref(blob);
 }
 
-static int add_payload(struct evbuffer *out, struct jsl_blob *payload)
+static int add_payload(struct evbuffer *out, struct jsl_blob *blob, struct jsl_bytes part)
 {
-	size_t len = jsl_blob_len(payload);
-
-	if (len < BY_REFERENCE_MIN)
-		return evbuffer_add(out, jsl_blob_data(payload), len);
-	if (evbuffer_add_reference(out, jsl_blob_data(payload), len, unref, payload) < 0)
+	if (part.len < BY_REFERENCE_MIN)
+		return evbuffer_add(out, part.data, part.len);
+	if (evbuffer_add_reference(out, part.data, part.len, unref, blob) < 0)
 		return -1;
-	jsl_blob_ref(payload);
+	jsl_blob_ref(blob);
 	return 0;
 }
 
 /* Queues a frame, without the checks of jsl_io_link_send(). */
 static void queue_frame(struct jsl_io_link *l, const void *head, size_t head_len,
-			struct jsl_blob *payload)
+			struct jsl_blob *blob, struct jsl_bytes part)
 {
 	uint8_t header[JSL_IO_FRAME_HEADER];
 
@@ -309,10 +307,10 @@ static void queue_frame(struct jsl_io_link *l, const void *head, size_t head_len
 		l->write_us = jsl_now_us();
 		event_active(l->defer, EV_TIMEOUT, 0);
 	}
-	jsl_io_frame_header(header, head_len, jsl_blob_len(payload));
+	jsl_io_frame_header(header, head_len, part.len);
 	if (evbuffer_add(l->out, header, sizeof(header)) < 0 ||
 	    evbuffer_add(l->out, head, head_len) < 0 ||
-	    (payload != NULL && add_payload(l->out, payload) < 0))
+	    (part.len > 0 && add_payload(l->out, blob, part) < 0))
 		jsl_io_link__fail(l, JSL_IO_LINK_FAILED, -ENOMEM);
 	else if (evbuffer_get_length(l->out) > l->opts.out_max)
 		jsl_io_link__fail(l, JSL_IO_LINK_SLOW, JSL_E_LIMIT);
@@ -321,14 +319,21 @@ static void queue_frame(struct jsl_io_link *l, const void *head, size_t head_len
 int jsl_io_link_send(struct jsl_io_link *l, const void *head, size_t head_len,
 		     struct jsl_blob *payload)
 {
+	struct jsl_bytes all = {jsl_blob_data(payload), jsl_blob_len(payload)};
+
+	return jsl_io_link_send_part(l, head, head_len, payload, all);
+}
+
+int jsl_io_link_send_part(struct jsl_io_link *l, const void *head, size_t head_len,
+			  struct jsl_blob *blob, struct jsl_bytes part)
+{
 	assert(head_len > 0 && !l->freed);
 	if (!is_alive(l) || l->finishing)
 		return -ENOTCONN;
-	if (head_len > l->opts.head_max ||
-	    head_len + jsl_blob_len(payload) > l->opts.frame_max)
+	if (head_len > l->opts.head_max || head_len + part.len > l->opts.frame_max)
 		return JSL_E_LIMIT;
 	if (!l->write_failed)
-		queue_frame(l, head, head_len, payload);
+		queue_frame(l, head, head_len, blob, part);
 	return 0;
 }
 
@@ -658,7 +663,8 @@ static void on_timer(void *arg)
 		}
 	} else if (l->open && !l->finishing && !l->write_failed &&
 		   earliest(UINT64_MAX, l->write_us, l->opts.keepalive_us) <= now) {
-		queue_frame(l, l->opts.keepalive, l->opts.keepalive_len, NULL);
+		queue_frame(l, l->opts.keepalive, l->opts.keepalive_len, NULL,
+			    (struct jsl_bytes){0});
 	}
 	if (is_alive(l))
 		schedule(l);

@@ -25,6 +25,7 @@
 #include <jsl/addr.h>
 #include <jsl/api.h>
 #include <jsl/blob.h>
+#include <jsl/job.h>
 
 struct event_base;
 struct jsl_io_link;
@@ -147,6 +148,10 @@ bool jsl_io_link_clean(const struct jsl_io_link *l);
  */
 int jsl_io_link_send(struct jsl_io_link *l, const void *head, size_t head_len,
 		     struct jsl_blob *payload);
+
+/** Like jsl_io_link_send(), with a payload that is only @part of @blob. */
+int jsl_io_link_send_part(struct jsl_io_link *l, const void *head, size_t head_len,
+			  struct jsl_blob *blob, struct jsl_bytes part);
 
 /**
  * Let the queued frames wait for the next one, for at most @us (less than a second). With

@@ -28,6 +28,7 @@
 #define FORGET_US 10000
 /* A piece of a request, and room for its head. */
 #define REQUEST_FRAME_MAX (JSL_REQUEST_PIECE_BYTES + JSL_WIRE_FRAME_MAX_HELLO)
+_Static_assert(JSL_FLOW_DATA_MAX <= JSL_REQUEST_PIECE_BYTES, "a frame of a stream fits");
 
 static void remove_link(struct jsl_node_link *l)
 {
@@ -93,6 +94,7 @@ static void greet_for_requests(const struct jsl_node_link *l)
 	memcpy(frame.hello.cluster, l->owner->tag, sizeof(frame.hello.cluster));
 	frame.hello.id = self.id;
 	frame.hello.boot = self.boot;
+	frame.hello.streams = true;
 	jsl_node__send(l->owner, l->id, &frame);
 }
 
@@ -181,9 +183,7 @@ static void receive_request_hello(struct jsl_node_link *l,
 	l->requests = true;
 	if (accepted)
 		greet_for_requests(l);
-	jsl_node__requests_link_up(l->owner, l->id,
-				   (struct jsl_queue_node){hello->id, hello->boot},
-				   accepted);
+	jsl_node__requests_link_up(l->owner, l->id, hello, accepted);
 }
 
 static void receive_request(struct jsl_node_link *l, const struct jsl_request_message *m)
@@ -527,7 +527,8 @@ void jsl_node__send(struct jsl_node *n, uint64_t id, const struct jsl_wire_frame
 	if (r == 0) {
 		r = jsl_wire_frame_payload(frame, &payload);
 		if (r == 0)
-			r = jsl_io_link_send(l->link, head.data, head.len, payload);
+			r = jsl_io_link_send_part(l->link, head.data, head.len, payload,
+						  jsl_wire_frame_part(frame, payload));
 		jsl_blob_unref(payload);
 		jsl_wire_head_deinit(&head);
 	}

@@ -182,7 +182,8 @@ struct jsl_node_looks {
 struct jsl_node_requests {
 	struct jsl_requests *core;
 	struct jsl_io_timer *timer;
-	struct event *event; /* makes the callbacks */
+	struct event *event;	     /* makes the callbacks */
+	struct event *streams_event; /* runs the streams */
 	void (*on_request)(void *arg, const struct jsl_node_request *request);
 	void (*on_cancelled)(void *arg, uint64_t id);
 	void *arg;
@@ -419,7 +420,7 @@ int jsl_node__requests_init(struct jsl_node *n, const struct jsl_node_opts *opts
 void jsl_node__requests_deinit(struct jsl_node *n);
 /** Node @peer has identified itself on @link. */
 void jsl_node__requests_link_up(struct jsl_node *n, uint64_t link,
-				struct jsl_queue_node peer, bool accepted);
+				const struct jsl_wire_hello *hello, bool accepted);
 void jsl_node__requests_link_down(struct jsl_node *n, uint64_t link);
 /** Returns the error of jsl_requests_receive(). */
 int jsl_node__requests_receive(struct jsl_node *n, uint64_t link,

@@ -10,6 +10,7 @@
 #include <event2/event.h>
 
 #include "base/clock.h"
+#include "base/util.h"
 #include "cluster/meta.h"
 #include "io/random.h"
 #include "io/release.h"
@@ -58,8 +59,28 @@ static void close_link(void *arg, uint64_t link)
 	jsl_node__close(arg, link, false);
 }
 
+static int new_stream(void *arg, struct jsl_stream **ret_s,
+		      struct jsl_stream_writer **ret_w)
+{
+	struct jsl_node *n = arg;
+
+	return jsl_stream_new(ret_s, ret_w, n->base);
+}
+
+static void wake_streams(void *arg)
+{
+	struct jsl_node *n = arg;
+
+	event_active(n->requests.streams_event, EV_TIMEOUT, 0);
+}
+
 static const struct jsl_requests_io io = {
-	.connect = connect_member, .send = send_message, .close = close_link};
+	.connect = connect_member,
+	.send = send_message,
+	.close = close_link,
+	.new_stream = new_stream,
+	.wake = wake_streams,
+};
 
 /* ---- callbacks ---- */
 
@@ -68,15 +89,18 @@ static void call_back(const struct jsl_node_requests *rs,
 {
 	switch (it->type) {
 	case JSL_REQUESTS_ENDED:
-		it->caller.done(it->caller.arg, &(struct jsl_node_reply){.err = it->err,
-									 .sent = it->sent,
-									 .data = it->data,
-									 .id = it->id});
+		it->caller.done(it->caller.arg,
+				&(struct jsl_node_reply){.err = it->err,
+							 .sent = it->sent,
+							 .data = it->data,
+							 .id = it->id,
+							 .stream = it->stream});
 		break;
 	case JSL_REQUESTS_ARRIVED:
 		rs->on_request(rs->arg, &(struct jsl_node_request){.id = it->id,
 								   .from = it->from,
-								   .data = it->data});
+								   .data = it->data,
+								   .stream = it->stream});
 		break;
 	case JSL_REQUESTS_CANCELLED:
 		if (rs->on_cancelled != NULL)
@@ -98,6 +122,7 @@ static void call_back_all(evutil_socket_t fd, short what, void *arg)
 	while (!freed && jsl_requests_pop(n->requests.core, &notice)) {
 		call_back(&n->requests, &notice);
 		jsl_blob_unref(notice.data);
+		jsl_stream_unref(notice.stream);
 	}
 	if (!freed)
 		jsl_node__watch_free(n, NULL);
@@ -142,13 +167,25 @@ static void timer_due(void *arg)
 	finish_event(n, true);
 }
 
-void jsl_node__requests_link_up(struct jsl_node *n, uint64_t link,
-				struct jsl_queue_node peer, bool accepted)
+static void run_streams(evutil_socket_t fd, short what, void *arg)
 {
+	struct jsl_node *n = arg;
+
+	(void)fd;
+	(void)what;
+	jsl_requests_run_streams(n->requests.core, jsl_now_us());
+	finish_event(n, false);
+}
+
+void jsl_node__requests_link_up(struct jsl_node *n, uint64_t link,
+				const struct jsl_wire_hello *hello, bool accepted)
+{
+	struct jsl_queue_node peer = {hello->id, hello->boot};
+
 	if (accepted)
-		jsl_requests_accept(n->requests.core, link, peer);
+		jsl_requests_accept(n->requests.core, link, peer, hello->streams);
 	else
-		jsl_requests_connected(n->requests.core, link, peer);
+		jsl_requests_connected(n->requests.core, link, peer, hello->streams);
 	finish_event(n, true);
 }
 
@@ -195,6 +232,14 @@ int jsl_node_request(struct jsl_node *n, uint64_t to, struct jsl_blob *data,
 		     void (*done)(void *arg, const struct jsl_node_reply *reply),
 		     void *arg, uint64_t *ret_id)
 {
+	return jsl_node_request_stream(n, to, data, NULL, timeout_ms, done, arg, ret_id);
+}
+
+int jsl_node_request_stream(struct jsl_node *n, uint64_t to, struct jsl_blob *data,
+			    struct jsl_stream *stream, uint64_t timeout_ms,
+			    void (*done)(void *arg, const struct jsl_node_reply *reply),
+			    void *arg, uint64_t *ret_id)
+{
 	const struct jsl_gossip_entry *member = find_live(n, to);
 	uint64_t now_us = jsl_now_us(), deadline_us = UINT64_MAX, id;
 	int r;
@@ -208,8 +253,8 @@ int jsl_node_request(struct jsl_node *n, uint64_t to, struct jsl_blob *data,
 	if (timeout_ms != 0 && timeout_ms < (UINT64_MAX - now_us) / 1000)
 		deadline_us = now_us + timeout_ms * 1000;
 	r = jsl_requests_ask(n->requests.core, now_us,
-			     (struct jsl_queue_node){to, member->boot}, data, deadline_us,
-			     (struct jsl_requests_caller){done, arg}, &id);
+			     (struct jsl_queue_node){to, member->boot}, data, stream,
+			     deadline_us, (struct jsl_requests_caller){done, arg}, &id);
 	set_timer(n);
 	if (r == 0 && ret_id != NULL)
 		*ret_id = id;
@@ -224,9 +269,26 @@ void jsl_node_cancel_request(struct jsl_node *n, uint64_t id)
 
 int jsl_node_reply(struct jsl_node *n, uint64_t id, struct jsl_blob *data)
 {
+	return jsl_node_reply_stream(n, id, data, NULL);
+}
+
+int jsl_node_reply_stream(struct jsl_node *n, uint64_t id, struct jsl_blob *data,
+			  struct jsl_stream *stream)
+{
 	if (jsl_blob_len(data) > JSL_NODE_PAYLOAD_MAX)
 		return -EMSGSIZE;
-	return jsl_requests_reply(n->requests.core, id, data);
+	return jsl_requests_reply(n->requests.core, id, data, stream);
+}
+
+void jsl_node_abort_request(struct jsl_node *n, uint64_t id)
+{
+	jsl_requests_abort(n->requests.core, id);
+	finish_event(n, false);
+}
+
+size_t jsl_node_streams(const struct jsl_node *n)
+{
+	return jsl_requests_stats(n->requests.core).streams;
 }
 
 /* ---- creating and freeing ---- */
@@ -244,11 +306,13 @@ int jsl_node__requests_init(struct jsl_node *n, const struct jsl_node_opts *opts
 	core.serves = opts->on_request != NULL;
 	if (opts->max_mb != 0)
 		core.max_bytes = (uint64_t)opts->max_mb << 20;
+	core.budget_bytes = (size_t)jsl_min(core.max_bytes / 4, core.budget_bytes);
 	rs->on_request = opts->on_request;
 	rs->on_cancelled = opts->on_request_cancelled;
 	rs->arg = opts->request_arg;
 	rs->event = event_new(n->base, -1, 0, call_back_all, n);
-	if (rs->event == NULL)
+	rs->streams_event = event_new(n->base, -1, 0, run_streams, n);
+	if (rs->event == NULL || rs->streams_event == NULL)
 		return -ENOMEM;
 	r = jsl_io_timer_new(&rs->timer, n->base, timer_due, n);
 	return r < 0 ? r : jsl_requests_new(&rs->core, &core);
@@ -259,4 +323,5 @@ void jsl_node__requests_deinit(struct jsl_node *n)
 	jsl_requests_free(n->requests.core);
 	jsl_io_timer_free(n->requests.timer);
 	jsl_io_event_free(n->requests.event);
+	jsl_io_event_free(n->requests.streams_event);
 }

@@ -24,8 +24,9 @@ static int open_link(struct jsl_requests *r, struct jsl_queue_node to,
 }
 
 int jsl_requests_ask(struct jsl_requests *r, uint64_t now_us, struct jsl_queue_node to,
-		     struct jsl_blob *data, uint64_t deadline_us,
-		     struct jsl_requests_caller caller, uint64_t *ret_id)
+		     struct jsl_blob *data, struct jsl_stream *stream,
+		     uint64_t deadline_us, struct jsl_requests_caller caller,
+		     uint64_t *ret_id)
 {
 	struct jsl_requests_link *l = jsl_requests__link_of(r, to.id, false);
 	struct jsl_requests_call *c;
@@ -34,11 +35,16 @@ int jsl_requests_ask(struct jsl_requests *r, uint64_t now_us, struct jsl_queue_n
 	r->now_us = now_us;
 	if (l == NULL)
 		err = open_link(r, to, &l);
+	else if (stream != NULL && jsl_requests__is_old(l))
+		err = -EOPNOTSUPP;
 	if (err == 0)
-		err = jsl_requests__call_new(r, l, 0, jsl_blob_len(data), &c);
+		err = jsl_requests__call_new(r, l, 0, jsl_blob_len(data), stream != NULL,
+					     &c);
 	if (err < 0)
 		return err;
 	err = jsl_deadlines_add(&r->deadlines, &c->deadline, deadline_us);
+	if (err == 0 && stream != NULL)
+		err = jsl_requests__send_stream(r, c, stream);
 	if (err < 0) {
 		jsl_requests__call_free(r, c);
 		return err;
@@ -51,19 +57,27 @@ int jsl_requests_ask(struct jsl_requests *r, uint64_t now_us, struct jsl_queue_n
 
 void jsl_requests__fail(struct jsl_requests *r, struct jsl_requests_call *c, int err)
 {
+	jsl_requests__end_streams(c, err);
+	if (jsl_requests__finish_streaming(r, c))
+		return;
 	c->err = err;
 	jsl_requests__set_data(c, NULL);
 	jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_ENDED);
 }
 
 /* D5: the server hears of the end, if any byte of the request has left. */
-static void withdraw(struct jsl_requests *r, struct jsl_requests_call *c, int err)
+static void send_cancel(const struct jsl_requests *r, const struct jsl_requests_call *c)
 {
 	if ((c->state != JSL_REQUESTS_CALL_SENDING || c->offset > 0) && JSL_RULE(D5))
 		jsl_requests__send(
 			r, c->link,
 			(struct jsl_request_message){.kind = JSL_REQUEST_CANCEL,
 						     .number = c->number});
+}
+
+static void withdraw(struct jsl_requests *r, struct jsl_requests_call *c, int err)
+{
+	send_cancel(r, c);
 	jsl_requests__fail(r, c, err);
 }
 
@@ -75,7 +89,7 @@ void jsl_requests_cancel(struct jsl_requests *r, uint64_t now_us, uint64_t id)
 	if (c == NULL)
 		return;
 	if (c->state != JSL_REQUESTS_CALL_ENDED)
-		withdraw(r, c, -ECANCELED);
+		send_cancel(r, c);
 	jsl_requests__call_free(r, c);
 }
 
@@ -88,13 +102,25 @@ void jsl_requests__expire(struct jsl_requests *r)
 			 -ETIMEDOUT);
 }
 
+/* The reply is complete, and a stream follows it. */
+static void keep_open(struct jsl_requests *r, struct jsl_requests_call *c)
+{
+	if (!jsl_requests__count_as_stream(r, c) ||
+	    jsl_requests__receive_stream(r, c) < 0) {
+		withdraw(r, c, -ENOBUFS);
+		return;
+	}
+	if (JSL_RULE(D8_TIMEOUT))
+		jsl_deadlines_remove(&r->deadlines, &c->deadline);
+	(void)jsl_requests__hold(r, c, 0);
+	jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_ANSWERED);
+}
+
 static bool take_reply(struct jsl_requests *r, struct jsl_requests_call *c,
 		       const struct jsl_request_message *m)
 {
 	int res;
 
-	if (c->state == JSL_REQUESTS_CALL_SENDING)
-		return false;
 	if (c->state == JSL_REQUESTS_CALL_AWAITED) {
 		jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_RECEIVING);
 		if (!jsl_requests__hold(r, c, jsl_requests__size(m))) {
@@ -102,12 +128,25 @@ static bool take_reply(struct jsl_requests *r, struct jsl_requests_call *c,
 			return true;
 		}
 	}
+	if (c->state != JSL_REQUESTS_CALL_RECEIVING)
+		return false;
 	res = jsl_requests__assemble(c, m);
-	if (res == 1)
+	if (res == 1 && m->stream)
+		keep_open(r, c);
+	else if (res == 1)
 		jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_ENDED);
 	else if (res == -ENOMEM)
 		withdraw(r, c, -ENOBUFS);
 	return res != JSL_E_MALFORMED;
+}
+
+static int error_of(enum jsl_request_refusal why)
+{
+	switch (why) {
+	case JSL_REQUEST_NOT_TAKEN: return -EOPNOTSUPP;
+	case JSL_REQUEST_ABORTED: return -ECONNABORTED;
+	default: return -ENOBUFS;
+	}
 }
 
 /* A refusal of a later version may follow the program's work, so `sent` stays. */
@@ -117,7 +156,7 @@ static void take_refusal(struct jsl_requests *r, struct jsl_requests_call *c,
 	if (why == JSL_REQUEST_NOT_TAKEN || why == JSL_REQUEST_NO_ROOM ||
 	    !JSL_RULE(D1_REFUSED))
 		c->sent = false;
-	jsl_requests__fail(r, c, why == JSL_REQUEST_NOT_TAKEN ? -EOPNOTSUPP : -ENOBUFS);
+	jsl_requests__fail(r, c, error_of(why));
 }
 
 bool jsl_requests__from_server(struct jsl_requests *r, struct jsl_requests_link *l,

@@ -44,8 +44,8 @@ struct jsl_requests_link *jsl_requests__link_new(struct jsl_requests *r, uint64_
 		goto fail;
 	}
 	jsl_list_init(&l->calls);
-	jsl_list_init(&l->lanes[0].queue);
-	jsl_list_init(&l->lanes[1].queue);
+	for (int i = 0; i < JSL_REQUESTS_LANES; i++)
+		jsl_list_init(&l->lanes[i].queue);
 	jsl_list_init(&l->in_idle);
 	watch_idleness(r, l);
 	return l;
@@ -90,11 +90,31 @@ static bool has_room_for_bytes(const struct jsl_requests *r,
 	       (fits(r->loads[l->serving].bytes[large], len, max) || !JSL_RULE(D4_ALL));
 }
 
-static bool has_room_for_call(const struct jsl_requests *r,
-			      const struct jsl_requests_link *l)
+static uint32_t count_calls(const struct jsl_requests_load *load, bool streamed)
 {
-	return (l->load.calls < r->opts.max_calls_each || !JSL_RULE(D4_EACH)) &&
-	       (r->loads[l->serving].calls < r->opts.max_calls || !JSL_RULE(D4_ALL));
+	if (streamed)
+		return load->streamed;
+	return JSL_RULE(D4_APART) ? load->calls - load->streamed : load->calls;
+}
+
+static bool has_room_for_call(const struct jsl_requests *r,
+			      const struct jsl_requests_link *l, bool streamed)
+{
+	uint32_t each = streamed ? r->opts.max_streams_each : r->opts.max_calls_each;
+	uint32_t all = streamed ? r->opts.max_streams : r->opts.max_calls;
+
+	return (count_calls(&l->load, streamed) < each || !JSL_RULE(D4_EACH)) &&
+	       (count_calls(&r->loads[l->serving], streamed) < all || !JSL_RULE(D4_ALL));
+}
+
+bool jsl_requests__count_as_stream(struct jsl_requests *r, struct jsl_requests_call *c)
+{
+	if (!c->streamed && has_room_for_call(r, c->link, true)) {
+		c->streamed = true;
+		c->link->load.streamed++;
+		r->loads[c->serving].streamed++;
+	}
+	return c->streamed;
 }
 
 bool jsl_requests__hold(struct jsl_requests *r, struct jsl_requests_call *c, size_t len)
@@ -135,11 +155,12 @@ static int enter_tables(struct jsl_requests *r, const struct jsl_requests_link *
 }
 
 int jsl_requests__call_new(struct jsl_requests *r, struct jsl_requests_link *l,
-			   uint64_t number, size_t len, struct jsl_requests_call **ret_c)
+			   uint64_t number, size_t len, bool streamed,
+			   struct jsl_requests_call **ret_c)
 {
 	struct jsl_requests_call *c;
 
-	if (!has_room_for_call(r, l) || !has_room_for_bytes(r, l, len))
+	if (!has_room_for_call(r, l, streamed) || !has_room_for_bytes(r, l, len))
 		return -ENOBUFS;
 	c = malloc(sizeof(*c));
 	if (c == NULL)
@@ -155,6 +176,8 @@ int jsl_requests__call_new(struct jsl_requests *r, struct jsl_requests_link *l,
 	jsl_list_push_back(&l->calls, &c->in_link);
 	l->load.calls++;
 	r->loads[l->serving].calls++;
+	if (streamed)
+		(void)jsl_requests__count_as_stream(r, c);
 	(void)jsl_requests__hold(r, c, len);
 	watch_idleness(r, l);
 	*ret_c = c;
@@ -167,6 +190,7 @@ static void leave_link(struct jsl_requests *r, struct jsl_requests_call *c)
 
 	if (l == NULL)
 		return;
+	jsl_requests__end_streams(c, -ECONNABORTED);
 	(void)jsl_requests__hold(r, c, 0);
 	if (c->serving)
 		jsl_map_remove(&r->numbers, &c->by_number);
@@ -175,6 +199,8 @@ static void leave_link(struct jsl_requests *r, struct jsl_requests_call *c)
 	c->link = NULL;
 	l->load.calls--;
 	r->loads[l->serving].calls--;
+	l->load.streamed -= c->streamed;
+	r->loads[l->serving].streamed -= c->streamed;
 	watch_idleness(r, l);
 }
 
@@ -188,11 +214,17 @@ static bool is_replying(const struct jsl_requests_call *c)
 	return c->serving && c->state == JSL_REQUESTS_CALL_SENDING;
 }
 
+static bool has_replied(const struct jsl_requests_call *c)
+{
+	return c->serving && c->state == JSL_REQUESTS_CALL_STREAMING;
+}
+
 static void leave_queue(struct jsl_requests *r, struct jsl_requests_call *c)
 {
 	jsl_list_remove(&c->in_queue);
 	r->n_notices -= is_notice(c);
 	r->n_replying -= is_replying(c);
+	r->n_replied -= has_replied(c);
 }
 
 void jsl_requests__set_state(struct jsl_requests *r, struct jsl_requests_call *c,
@@ -202,6 +234,7 @@ void jsl_requests__set_state(struct jsl_requests *r, struct jsl_requests_call *c
 	c->state = state;
 	r->n_notices += is_notice(c);
 	r->n_replying += is_replying(c);
+	r->n_replied += has_replied(c);
 	if (is_notice(c))
 		jsl_list_push_back(&r->notices, &c->in_queue);
 	if (state == JSL_REQUESTS_CALL_ENDED || state == JSL_REQUESTS_CALL_CANCELLED)
@@ -220,8 +253,21 @@ void jsl_requests__call_free(struct jsl_requests *r, struct jsl_requests_call *c
 	leave_queue(r, c);
 	leave_link(r, c);
 	jsl_map_remove(&r->calls, &c->by_id);
+	jsl_stream_unref(c->incoming);
 	jsl_blob_unref(c->data);
 	free(c);
+}
+
+bool jsl_requests__finish_streaming(struct jsl_requests *r, struct jsl_requests_call *c)
+{
+	if (c->state == JSL_REQUESTS_CALL_STREAMING)
+		jsl_requests__call_free(r, c);
+	else if (c->state ==
+		 JSL_REQUESTS_CALL_ANSWERED) /* the program still gets the reply */
+		jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_ENDED);
+	else
+		return false;
+	return true;
 }
 
 struct jsl_requests_call *jsl_requests__call_get(const struct jsl_requests *r,
@@ -266,8 +312,10 @@ bool jsl_requests_pop(struct jsl_requests *r, struct jsl_requests_notice *ret_no
 						   .caller = c->caller,
 						   .err = c->err,
 						   .sent = c->sent,
-						   .data = c->data};
+						   .data = c->data,
+						   .stream = c->incoming};
 	c->data = NULL;
+	c->incoming = NULL;
 	if (c->state == JSL_REQUESTS_CALL_ARRIVED) {
 		ret_notice->type = JSL_REQUESTS_ARRIVED;
 		ret_notice->from = c->link->peer;
@@ -275,6 +323,9 @@ bool jsl_requests_pop(struct jsl_requests *r, struct jsl_requests_notice *ret_no
 		return true;
 	}
 	ret_notice->type = c->serving ? JSL_REQUESTS_CANCELLED : JSL_REQUESTS_ENDED;
-	jsl_requests__call_free(r, c);
+	if (c->state == JSL_REQUESTS_CALL_ANSWERED)
+		jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_STREAMING);
+	else
+		jsl_requests__call_free(r, c);
 	return true;
 }

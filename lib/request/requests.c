@@ -28,17 +28,20 @@ int jsl_requests_new(struct jsl_requests **ret_r, const struct jsl_requests_opts
 	jsl_map_init(&r->peers, opts->seed);
 	jsl_list_init(&r->idle);
 	jsl_list_init(&r->notices);
+	jsl_list_init(&r->woken);
+	r->budget_bytes = opts->budget_bytes;
 	*ret_r = r;
 	return 0;
 }
 
-/* Ends the calls of @l, an asker's with @err, and frees it. */
+/* Ends the calls and streams of @l with @err, and frees it. */
 static void end_link(struct jsl_requests *r, struct jsl_requests_link *l, int err)
 {
 	jsl_list_foreach_safe (it, &l->calls) {
 		struct jsl_requests_call *c =
 			jsl_container_of(it, struct jsl_requests_call, in_link);
 
+		jsl_requests__end_streams(c, err);
 		if (l->serving)
 			jsl_requests__abandon(r, c);
 		else
@@ -63,8 +66,10 @@ void jsl_requests_free(struct jsl_requests *r)
 	while ((it = jsl_map_next(&r->links, NULL)) != NULL)
 		end_link(r, jsl_container_of(it, struct jsl_requests_link, by_id),
 			 -ESHUTDOWN);
-	while (jsl_requests_pop(r, &notice))
+	while (jsl_requests_pop(r, &notice)) {
 		jsl_blob_unref(notice.data);
+		jsl_stream_unref(notice.stream);
+	}
 	jsl_map_deinit(&r->calls);
 	jsl_map_deinit(&r->numbers);
 	jsl_map_deinit(&r->links);
@@ -82,8 +87,20 @@ static struct jsl_requests_link *find_link(const struct jsl_requests *r, uint64_
 	return it != NULL ? jsl_container_of(it, struct jsl_requests_link, by_id) : NULL;
 }
 
+/* D9: these calls were made before the version of the peer was known. */
+static void fail_streamed_calls(struct jsl_requests *r, struct jsl_requests_link *l)
+{
+	jsl_list_foreach_safe (it, &l->calls) {
+		struct jsl_requests_call *c =
+			jsl_container_of(it, struct jsl_requests_call, in_link);
+
+		if (c->streamed)
+			jsl_requests__fail(r, c, -EOPNOTSUPP);
+	}
+}
+
 void jsl_requests_connected(struct jsl_requests *r, uint64_t link,
-			    struct jsl_queue_node peer)
+			    struct jsl_queue_node peer, bool takes_streams)
 {
 	struct jsl_requests_link *l = find_link(r, link);
 
@@ -96,12 +113,15 @@ void jsl_requests_connected(struct jsl_requests *r, uint64_t link,
 	}
 	l->peer.boot = peer.boot;
 	l->open = true;
+	l->takes_streams = takes_streams;
+	if (jsl_requests__is_old(l))
+		fail_streamed_calls(r, l);
 	jsl_requests__pump(r, l);
 }
 
 /* D2: the asker has given up its older link, unless that is of a later life. */
 void jsl_requests_accept(struct jsl_requests *r, uint64_t link,
-			 struct jsl_queue_node peer)
+			 struct jsl_queue_node peer, bool takes_streams)
 {
 	struct jsl_requests_link *older = jsl_requests__link_of(r, peer.id, true);
 	struct jsl_requests_link *l = NULL;
@@ -111,19 +131,27 @@ void jsl_requests_accept(struct jsl_requests *r, uint64_t link,
 			close_link(r, older, -ECONNRESET);
 		l = jsl_requests__link_new(r, link, peer, true);
 	}
-	if (l != NULL)
-		l->open = true;
-	else
+	if (l == NULL) {
 		r->opts.io->close(r->opts.arg, link);
+		return;
+	}
+	l->open = true;
+	l->takes_streams = takes_streams;
 }
 
 static bool take_message(struct jsl_requests *r, struct jsl_requests_link *l,
 			 const struct jsl_request_message *m)
 {
-	if (!l->open)
+	if (!l->open || (m->stream && jsl_requests__is_old(l)))
 		return false;
-	if (m->kind == JSL_REQUEST_CREDIT)
-		return jsl_requests__take_credit(r, l, m);
+	if (m->kind == JSL_REQUEST_FLOW)
+		return jsl_requests__take_frame(r, l, m);
+	if (m->kind == JSL_REQUEST_CREDIT) {
+		if (!jsl_requests__take_credit(r, l, m))
+			return false;
+		jsl_requests__pump_streams(r, l);
+		return true;
+	}
 	return l->serving ? jsl_requests__from_asker(r, l, m)
 			  : jsl_requests__from_server(r, l, m);
 }
@@ -192,20 +220,51 @@ struct jsl_requests_stats jsl_requests_stats(const struct jsl_requests *r)
 	const struct jsl_requests_load *asked = &r->loads[0], *served = &r->loads[1];
 
 	return (struct jsl_requests_stats){
-		.asked = asked->calls,
-		.served = served->calls,
+		.asked = (uint32_t)r->deadlines.n,
+		.served = served->calls - r->n_replied,
+		.streams = asked->streamed + served->streamed,
 		.replying = r->n_replying,
 		.links = (uint32_t)r->links.count,
 		.notices = r->n_notices,
 		.bytes = asked->bytes[0] + asked->bytes[1] + served->bytes[0] +
 			 served->bytes[1],
+		.budget_bytes = r->budget_bytes,
 	};
 }
 
 static bool is_same_load(const struct jsl_requests_load *a,
 			 const struct jsl_requests_load *b)
 {
-	return a->calls == b->calls && memcmp(a->bytes, b->bytes, sizeof(a->bytes)) == 0;
+	return a->calls == b->calls && a->streamed == b->streamed &&
+	       memcmp(a->bytes, b->bytes, sizeof(a->bytes)) == 0;
+}
+
+static void check_call(const struct jsl_requests_call *c)
+{
+	bool answered = c->state == JSL_REQUESTS_CALL_ANSWERED ||
+			c->state == JSL_REQUESTS_CALL_STREAMING;
+
+	assert(answered ? c->held == 0 && c->duplex != NULL
+			: jsl_blob_len(c->data) <= c->held);
+	assert((c->deadline.place != 0) == (!c->serving && !answered));
+	assert(c->duplex == NULL || c->streamed);
+}
+
+/* The deadlines and the budget account for exactly what the calls hold. */
+static void check_totals(const struct jsl_requests *r)
+{
+	size_t deadlines = 0, grown = 0;
+
+	jsl_map_foreach (it, &r->calls) {
+		const struct jsl_requests_call *c =
+			jsl_container_of(it, struct jsl_requests_call, by_id);
+
+		deadlines += c->deadline.place != 0;
+		if (c->duplex != NULL && c->duplex->receiver.writer != NULL)
+			grown += c->duplex->receiver.window - JSL_STREAM_WINDOW_MIN;
+	}
+	assert(deadlines == r->deadlines.n);
+	assert(grown + r->budget_bytes == r->opts.budget_bytes);
 }
 
 /* Adds the calls of @l to @all. */
@@ -219,13 +278,14 @@ static void check_link(const struct jsl_requests *r, const struct jsl_requests_l
 			jsl_container_of(it, struct jsl_requests_call, in_link);
 
 		assert(c->link == l && jsl_requests__call_on(r, l, c->number) == c);
-		assert(jsl_blob_len(c->data) <= c->held);
-		assert((c->deadline.place != 0) == !c->serving);
+		check_call(c);
 		sum.calls++;
+		sum.streamed += c->streamed;
 		sum.bytes[jsl_requests__is_large(r, c->held)] += c->held;
 	}
 	assert(is_same_load(&sum, &l->load));
 	all->calls += sum.calls;
+	all->streamed += sum.streamed;
 	all->bytes[0] += sum.bytes[0];
 	all->bytes[1] += sum.bytes[1];
 }
@@ -243,7 +303,8 @@ void jsl_requests_check(const struct jsl_requests *r)
 	}
 	jsl_list_foreach (it, &r->notices)
 		notices++;
-	assert(is_same_load(&sums[0], &r->loads[0]) && sums[0].calls == r->deadlines.n);
+	assert(is_same_load(&sums[0], &r->loads[0]));
 	assert(is_same_load(&sums[1], &r->loads[1]) && sums[1].calls == r->numbers.count);
 	assert(notices == r->n_notices && r->peers.count == r->links.count);
+	check_totals(r);
 }

@@ -8,6 +8,7 @@
 
 #include <jsl/err.h>
 
+#include "base/rule.h"
 #include "request/requests_int.h"
 
 static void refuse(struct jsl_requests *r, const struct jsl_requests_link *l,
@@ -35,7 +36,8 @@ static struct jsl_requests_call *admit(struct jsl_requests *r,
 
 	if (!r->opts.serves)
 		refuse(r, l, m->number, JSL_REQUEST_NOT_TAKEN);
-	else if (jsl_requests__call_new(r, l, m->number, jsl_requests__size(m), &c) < 0)
+	else if (jsl_requests__call_new(r, l, m->number, jsl_requests__size(m), m->stream,
+					&c) < 0)
 		refuse(r, l, m->number, JSL_REQUEST_NO_ROOM);
 	else
 		jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_RECEIVING);
@@ -55,6 +57,8 @@ static bool take_request(struct jsl_requests *r, struct jsl_requests_link *l,
 	if (c->state != JSL_REQUESTS_CALL_RECEIVING)
 		return false;
 	res = jsl_requests__assemble(c, m);
+	if (res == 1 && c->streamed && jsl_requests__receive_stream(r, c) < 0)
+		res = -ENOMEM;
 	if (res == 1)
 		jsl_requests__set_state(r, c, JSL_REQUESTS_CALL_ARRIVED);
 	else if (res == -ENOMEM)
@@ -85,7 +89,19 @@ bool jsl_requests__from_asker(struct jsl_requests *r, struct jsl_requests_link *
 	return true;
 }
 
-int jsl_requests_reply(struct jsl_requests *r, uint64_t id, struct jsl_blob *data)
+/* D8: only a reply with a stream keeps the stream of the request. False: no room. */
+static bool set_reply_stream(struct jsl_requests *r, struct jsl_requests_call *c,
+			     struct jsl_stream *stream)
+{
+	if (stream != NULL)
+		return jsl_requests__count_as_stream(r, c) &&
+		       jsl_requests__send_stream(r, c, stream) == 0;
+	jsl_requests__end_streams(c, -ECONNABORTED);
+	return true;
+}
+
+int jsl_requests_reply(struct jsl_requests *r, uint64_t id, struct jsl_blob *data,
+		       struct jsl_stream *stream)
 {
 	struct jsl_requests_call *c = jsl_requests__call_get(r, id, true);
 
@@ -95,10 +111,24 @@ int jsl_requests_reply(struct jsl_requests *r, uint64_t id, struct jsl_blob *dat
 	}
 	if (c == NULL || c->state != JSL_REQUESTS_CALL_SERVED)
 		return -ENOENT;
-	if (!jsl_requests__hold(r, c, jsl_blob_len(data))) {
+	if (stream != NULL && jsl_requests__is_old(c->link))
+		return -EOPNOTSUPP;
+	if (!jsl_requests__hold(r, c, jsl_blob_len(data)) ||
+	    !set_reply_stream(r, c, stream)) {
 		drop(r, c, JSL_REQUEST_NO_ROOM_FOR_REPLY);
 		return -ENOBUFS;
 	}
 	jsl_requests__transmit(r, c, data);
 	return 0;
+}
+
+void jsl_requests_abort(struct jsl_requests *r, uint64_t id)
+{
+	struct jsl_requests_call *c = jsl_requests__call_get(r, id, true);
+
+	if (c == NULL)
+		return;
+	if (c->state != JSL_REQUESTS_CALL_CANCELLED && JSL_RULE(D8_ABORT))
+		refuse(r, c->link, c->number, JSL_REQUEST_ABORTED);
+	jsl_requests__call_free(r, c);
 }

@@ -188,6 +188,7 @@ static void hello_fill(Jsl__Pb__Hello *pb, const struct jsl_wire_hello *h)
 	pb->features = h->features;
 	pb->ops = h->ops;
 	pb->applied = h->applied;
+	pb->streams = h->streams;
 	pb->config_hash = jsl_wire__fixed(h->config_hash, sizeof(h->config_hash));
 }
 
@@ -218,6 +219,7 @@ static void hello_read(const Jsl__Pb__Hello *pb, struct jsl_wire_hello *h)
 		.features = pb->features,
 		.ops = pb->ops,
 		.applied = pb->applied,
+		.streams = pb->streams,
 		.leader = {.epoch = pb->leader_epoch, .id = pb->leader_id},
 	};
 	jsl_wire__fixed_read(pb->cluster, h->cluster, sizeof(h->cluster));
@@ -354,6 +356,8 @@ static int encode_request(const struct jsl_request_message *m,
 	request.offset = m->offset;
 	request.large = m->large;
 	request.refusal = m->refusal;
+	request.stream = m->stream;
+	request.flow = m->flow;
 	pb.body_case = JSL__PB__LINK__BODY_REQUEST;
 	pb.request = &request;
 	return pack_head(&pb, ret_head);
@@ -447,6 +451,14 @@ int jsl_wire_frame_encode(const struct jsl_wire_frame *f, struct jsl_wire_head *
 	return pack_head(&pb, ret_head);
 }
 
+struct jsl_bytes jsl_wire_frame_part(const struct jsl_wire_frame *f,
+				     const struct jsl_blob *payload)
+{
+	if (f->type == JSL_WIRE_REQUEST && f->request.piece.len > 0)
+		return f->request.piece;
+	return (struct jsl_bytes){jsl_blob_data(payload), jsl_blob_len(payload)};
+}
+
 void jsl_wire_head_deinit(struct jsl_wire_head *head)
 {
 	free(head->heap);
@@ -483,17 +495,21 @@ static int decode_request(const Jsl__Pb__Request *pb, struct jsl_blob *payload,
 					.size = pb->size,
 					.offset = pb->offset,
 					.large = pb->large,
-					.refusal = pb->refusal};
+					.refusal = pb->refusal,
+					.stream = pb->stream,
+					.flow = pb->flow};
+	bool is_flow = pb->kind == JSL_REQUEST_FLOW;
 
-	if (pb->kind < JSL_REQUEST_WHOLE || pb->kind > JSL_REQUEST_REFUSE)
+	if (pb->kind < JSL_REQUEST_WHOLE || pb->kind > JSL_REQUEST_FLOW ||
+	    (is_flow && (pb->flow < JSL_FLOW_DATA || pb->flow > JSL_FLOW_STOP)))
 		return JSL_WIRE_UNKNOWN;
 	if (pb->kind == JSL_REQUEST_WHOLE)
 		m.data = payload;
-	else if (pb->kind == JSL_REQUEST_PIECE)
-		m.piece =
-			(struct jsl_bytes){jsl_blob_data(payload), jsl_blob_len(payload)};
+	else if (pb->kind == JSL_REQUEST_PIECE || (is_flow && pb->flow == JSL_FLOW_DATA))
+		m.source = payload;
 	else if (jsl_blob_len(payload) > 0)
 		return JSL_E_MALFORMED;
+	m.piece = (struct jsl_bytes){jsl_blob_data(m.source), jsl_blob_len(m.source)};
 	*ret_f = (struct jsl_wire_frame){.type = JSL_WIRE_REQUEST, .request = m};
 	return 0;
 }

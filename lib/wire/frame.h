@@ -54,6 +54,7 @@ struct jsl_wire_hello {
 	uint64_t features;
 	bool ops;	  /* answers writes and reads */
 	uint64_t applied; /* the last entry of its journal that it has applied */
+	bool streams;	  /* takes streams of requests */
 };
 
 /** One frame. */
@@ -95,6 +96,10 @@ void jsl_wire_head_deinit(struct jsl_wire_head *head);
 /** The payload that belongs to the head of @f. Returns 0 with *@ret_payload (given; may
  * be NULL), or -ENOMEM. */
 int jsl_wire_frame_payload(const struct jsl_wire_frame *f, struct jsl_blob **ret_payload);
+
+/** The bytes of that payload to send: all of them, unless @f carries only a piece. */
+struct jsl_bytes jsl_wire_frame_part(const struct jsl_wire_frame *f,
+				     const struct jsl_blob *payload);
 
 /**
  * Decode a head. queue.payload becomes @payload, which is borrowed (NULL for none). The

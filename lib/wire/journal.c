@@ -141,22 +141,12 @@ static int join(const struct jsl_journal_message *m, struct jsl_blob **ret_paylo
 	return 0;
 }
 
-static int request_payload(const struct jsl_request_message *m,
-			   struct jsl_blob **ret_payload)
-{
-	if (m->piece.len == 0) {
-		*ret_payload = jsl_blob_ref(m->data);
-		return 0;
-	}
-	*ret_payload = jsl_blob_new(m->piece.data, m->piece.len);
-	return *ret_payload != NULL ? 0 : -ENOMEM;
-}
-
 int jsl_wire_frame_payload(const struct jsl_wire_frame *f, struct jsl_blob **ret_payload)
 {
 	*ret_payload = NULL;
 	if (f->type == JSL_WIRE_REQUEST)
-		return request_payload(&f->request, ret_payload);
+		*ret_payload = jsl_blob_ref(f->request.piece.len > 0 ? f->request.source
+								     : f->request.data);
 	if (f->type == JSL_WIRE_QUEUE)
 		*ret_payload = jsl_blob_ref(f->queue.payload);
 	if (f->type == JSL_WIRE_SERVICE)

@@ -54,7 +54,7 @@ static void receive(struct state *s, uint64_t link, const uint8_t *head, size_t 
 
 	if (!s->serving) {
 		s->serving = true;
-		jsl_requests_accept(s->core, SERVING, peer);
+		jsl_requests_accept(s->core, SERVING, peer, false);
 	}
 	if (jsl_wire_frame_decode(head, len, payload, &frame) != 0)
 		return;
@@ -67,9 +67,10 @@ static void ask(struct state *s, struct jsl_blob *payload)
 {
 	uint64_t id;
 
-	s->open += jsl_requests_ask(s->core, s->now_us, peer, payload, s->now_us + 300,
-				    (struct jsl_requests_caller){0}, &id) == 0;
-	jsl_requests_connected(s->core, ASKING, peer);
+	s->open +=
+		jsl_requests_ask(s->core, s->now_us, peer, payload, NULL, s->now_us + 300,
+				 (struct jsl_requests_caller){0}, &id) == 0;
+	jsl_requests_connected(s->core, ASKING, peer, false);
 }
 
 static void cancel(struct state *s, uint64_t id)
@@ -103,7 +104,7 @@ static void step(struct state *s, const uint8_t *at)
 	case FROM_SERVER: receive(s, ASKING, at + 3, at[1], payload); break;
 	case FROM_ASKER: receive(s, SERVING, at + 3, at[1], payload); break;
 	case ASK: ask(s, payload); break;
-	case REPLY: (void)jsl_requests_reply(s->core, s->served, payload); break;
+	case REPLY: (void)jsl_requests_reply(s->core, s->served, payload, NULL); break;
 	case CANCEL: cancel(s, at[2]); break;
 	default: jsl_requests_timer(s->core, s->now_us += at[2]); break;
 	}
@@ -114,7 +115,8 @@ static void step(struct state *s, const uint8_t *at)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static const struct jsl_requests_io io = {connect_to, send_on, close_link};
+	static const struct jsl_requests_io io = {
+		.connect = connect_to, .send = send_on, .close = close_link};
 	struct state s = {0};
 	const struct jsl_requests_opts opts = {.io = &io,
 					       .arg = &s,

@@ -116,9 +116,9 @@ static void deliver(struct world *w, uint64_t link, int end, const struct packet
 		push(&c->from[1])->hello = true;
 		jsl_requests_accept(
 			core, link,
-			(struct jsl_queue_node){(uint64_t)c->node[0] + 1, c->boot});
+			(struct jsl_queue_node){(uint64_t)c->node[0] + 1, c->boot}, true);
 	} else if (it->hello) {
-		jsl_requests_connected(core, link, world_name(w, c->node[1]));
+		jsl_requests_connected(core, link, world_name(w, c->node[1]), true);
 	} else if (jsl_requests_receive(core, w->now_us, link, &it->m) < 0) {
 		world_fail(w, "a message on link %d breaks the protocol", (int)link);
 	}

@@ -59,8 +59,8 @@ struct ask *program_ask(struct world *w, struct ask plan)
 	*a = plan;
 	world_starve(w, true);
 	r = jsl_requests_ask(w->nodes[a->from].core, w->now_us, world_name(w, a->to),
-			     data, a->deadline_us, (struct jsl_requests_caller){.arg = a},
-			     &a->id);
+			     data, NULL, a->deadline_us,
+			     (struct jsl_requests_caller){.arg = a}, &a->id);
 	world_starve(w, false);
 	a->open = r == 0;
 	a->unsent = r < 0;
@@ -83,7 +83,8 @@ void program_reply(struct world *w, struct ask *a)
 		return;
 	data = payload(number_of(w, a), a->reply_size);
 	a->served = false;
-	a->replied = jsl_requests_reply(w->nodes[a->to].core, a->served_id, data) == 0;
+	a->replied =
+		jsl_requests_reply(w->nodes[a->to].core, a->served_id, data, NULL) == 0;
 	jsl_blob_unref(data);
 }
 
