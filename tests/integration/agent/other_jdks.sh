@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# The agent's side of handlers and servers, with the JDKs that agent.sh and lambda.sh leave out.
+# The agent's side of handlers and servers, with the JDKs that the other tests here leave out.
 set -eu
 . "$(dirname "$0")/homes.sh"
 
@@ -10,5 +10,7 @@ if [ ${#homes[@]} -lt 2 ]; then
 fi
 try_agent handlers.py "${homes[@]:1}"
 try_agent servers.py "${homes[@]:1}"
+try_agent server_flows.py "${homes[@]:1}"
+try_agent handler_flows.py "${homes[@]:1}"
 try_agent lambdas.py "${homes[@]:1}"
 try_json "${homes[@]:1}"

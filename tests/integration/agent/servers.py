@@ -21,7 +21,8 @@ ANSWERS = [
     (b'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 103 Hints\r\nLink: a\r\n\r\nHTTP/1.1 204 No\r\n\r\n',
      204, b'', b'', True),
     (b'HTTP/1.1 304 Same\r\nContent-Length: 9\r\n\r\n', 304, b'Content-Length|9|', b'', True),
-    (b'HTTP/1.1 204 No\r\nConnection: a , CLOSE\r\n\r\n', 204, b'', b'', False),
+    (b'HTTP/1.1 204 No\r\nConnection: a , CLOSE\r\n\r\n',
+     204, b'Connection|a , CLOSE|', b'', False),
     (b'HTTP/1.0 204 No\r\n\r\n', 204, b'', b'', False),
     (b'HTTP/1.1 204 No\r\n\r\nHTTP/1.1 500 Unasked\r\n\r\n', 204, b'', b'', False),
 ]

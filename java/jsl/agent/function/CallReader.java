@@ -4,21 +4,23 @@ package jsl.agent.function;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import jsl.agent.call.Call;
 import jsl.agent.protocol.Frame;
 import jsl.agent.protocol.FrameWriter;
 
 /**
- * Reads the calls of an instance, as many with one read as have come. Only one thread uses it
+ * Reads the frames of an instance, as many with one read as have come. Only one thread uses it
  * at a time. Before a read that may block, it releases the answers that are held back.
  */
 final class CallReader {
 	private static final int BUFFER_BYTES = 16 << 10;
 	private static final int READ_MAX = 64 << 10; /* the JDK allocates this much for a read */
+	private static final int DATA_HEAD_BYTES = 19; /* of a frame DATA, before its bytes */
 
 	private final InputStream in;
 	private final FrameWriter out;
-	private final byte[] buffer = new byte[BUFFER_BYTES];
+	private byte[] buffer = new byte[BUFFER_BYTES];
 	private int at;
 	private int end;
 	private int left; /* bytes of the current frame */
@@ -29,35 +31,42 @@ final class CallReader {
 		this.out = out;
 	}
 
-	/** True if a further call has begun to arrive. */
+	/** True if a further frame has begun to arrive. */
 	boolean hasMore() {
 		return at < end;
 	}
 
-	/** The number of the call or the SYNC that next() has begun to read. */
+	/** The first field of the current frame. */
 	int id() {
 		return id;
 	}
 
 	/**
-	 * The next call, or null for a SYNC. After an OutOfMemoryError, that call is lost and id()
-	 * names it. Throws EOFException when the runner has closed the stream.
+	 * Skip the rest of the current frame, and return the type of the next one. This allocates
+	 * nothing. Throws EOFException when the runner has closed the stream.
 	 */
-	Call next(Call.Host host) throws IOException {
-		Call call;
+	int next() throws IOException {
 		int type;
 
-		do {
-			skipRest();
-			left = readInt();
-			type = readByte();
-		} while (type != Frame.CALL && type != Frame.SYNC);
-		readByte(); /* the tag and the length of ID */
+		skipRest();
+		left = readInt();
+		type = readByte();
+		if (left > 0)
+			id = readNumber();
+		return type;
+	}
+
+	/** Read a field of four bytes. */
+	int readNumber() throws IOException {
+		readByte(); /* its tag and its length */
 		readInt();
-		id = readInt();
-		if (type == Frame.SYNC)
-			return null;
-		call = new Call(host);
+		return readInt();
+	}
+
+	/** Read the rest of a frame CALL. */
+	Call readCall(Call.Host host) throws IOException {
+		Call call = new Call(host);
+
 		call.id = id;
 		while (left > 0) {
 			int tag = readByte();
@@ -65,6 +74,32 @@ final class CallReader {
 			call.field(tag, readBytes(readInt()));
 		}
 		return call;
+	}
+
+	/** Pass the bytes of a frame DATA to @call, in one piece. */
+	void readData(Call call) throws IOException {
+		int length;
+
+		readByte();
+		length = readInt();
+		if (end - at < length)
+			gather(length);
+		call.receiveData(buffer, at, length);
+		advance(length);
+	}
+
+	/**
+	 * Read until the buffer starts with the next @length bytes. It stops after the head of the next
+	 * frame, so a series of large frames needs one read each and moves nothing.
+	 */
+	private void gather(int length) throws IOException {
+		if (buffer.length < length + DATA_HEAD_BYTES)
+			buffer = Arrays.copyOf(buffer, Frame.DATA_MAX + DATA_HEAD_BYTES);
+		System.arraycopy(buffer, at, buffer, 0, end - at);
+		end -= at;
+		at = 0;
+		while (end < length)
+			end += read(buffer, end, length + DATA_HEAD_BYTES - end);
 	}
 
 	private void skipRest() throws IOException {

@@ -98,12 +98,8 @@ final class Crew {
 			if (members[i].call != null && members[i].call.hasEnded())
 				return;
 		owesSync = false;
-		synchronized (out) {
-			out.begin(Frame.SYNCED);
-			out.putInt(Frame.ID, syncId);
-			out.end();
-			out.flush();
-		}
+		out.signal(Frame.SYNCED, syncId);
+		out.flush();
 	}
 
 	/** Read a call and run it. Returns true if @self leads afterwards. */

@@ -7,6 +7,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import jsl.agent.call.Budget;
 import jsl.agent.call.Handler;
 import jsl.agent.handler.HandlerKind;
 import jsl.agent.handler.HandlerName;
@@ -28,7 +29,7 @@ public final class HandlerRehearsal implements HttpHandler {
 
 	/** Load the classes that handlers need but run() does not use, for the class archive. */
 	public static void loadRemainingClasses() throws ClassNotFoundException {
-		for (Class<?> type : new Class<?>[] {Crew.Member.class, HandlerClass.class,
+		for (Class<?> type : new Class<?>[] {Budget.class, Crew.Member.class, HandlerClass.class,
 				HandlerJob.class, HandlerKind.class, HandlerName.class, Instance.Flusher.class,
 				NoHandler.class})
 			Class.forName(type.getName());
@@ -39,6 +40,7 @@ public final class HandlerRehearsal implements HttpHandler {
 		Instance instance;
 
 		new Frame(Frame.CALL).put(Frame.ID, new byte[Integer.BYTES]).put(Frame.METHOD, "POST")
+			.put(Frame.FLAGS, new byte[] {0, 0, 0, Frame.CALL_MAY_STREAM})
 			.put(Frame.TARGET, "/a?b").put(Frame.HEADERS, "Host\0a\0").send(input);
 		instance = new Instance(new ByteArrayInputStream(input.toByteArray()),
 			OutputStream.nullOutputStream(), 1);

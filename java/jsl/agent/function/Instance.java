@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent.function;
 
-import java.io.EOFException;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +30,7 @@ public final class Instance implements Call.Host, Server.Host {
 	private static final byte[] OTHER_ERROR = bytes("java.lang.VirtualMachineError");
 
 	private final FrameWriter out;
-	private final CallReader calls;
+	private final Dispatcher dispatcher;
 	private final Log log;
 	private final Crew crew;
 	private final MemoryWatch memory;
@@ -40,10 +38,7 @@ public final class Instance implements Call.Host, Server.Host {
 	private final int threadsBefore = Threads.alive();
 	private Handler handler;
 	private volatile boolean hasWarned;
-	/* The monitor of @out guards these. */
-	private int open; /* calls that have begun and not ended */
-	private boolean waitsForPlace;
-	private boolean isDamaged;
+	private boolean isDamaged; /* the monitor of @out guards it */
 
 	/** A shutdown hook: finished answers and the last output leave although the JVM exits. */
 	final class Flusher extends Thread {
@@ -61,7 +56,7 @@ public final class Instance implements Call.Host, Server.Host {
 	public Instance(InputStream in, OutputStream to, int concurrency) {
 		this.concurrency = concurrency;
 		out = new FrameWriter(to);
-		calls = new CallReader(in, out);
+		dispatcher = new Dispatcher(this, in, out, concurrency);
 		log = new Log(out);
 		crew = new Crew(this, out, concurrency);
 		memory = new MemoryWatch(out);
@@ -103,12 +98,12 @@ public final class Instance implements Call.Host, Server.Host {
 
 	/** No call blocks this thread, so a server needs no crew. */
 	@Override
-	public void serve(ServerClient client, Readiness readiness) throws IOException {
+	public void serve(ServerClient client, Readiness readiness) {
 		sendStarted();
 		new Thread(memory, "jsl-memory").start(); /* a daemon, as this thread is */
 		readiness.keepChecking();
 		for (;;)
-			client.pass(next());
+			client.pass(dispatcher.next(true));
 	}
 
 	void start(Handler started) {
@@ -141,69 +136,23 @@ public final class Instance implements Call.Host, Server.Host {
 		}
 	}
 
-	/** Wait for the next call. If a further one has come, answers wait for each other. */
-	Call next() throws IOException {
-		for (;;) {
-			try {
-				Call call = calls.next(this);
-
-				if (call == null)
-					crew.sync(calls.id());
-				if (call == null || !admit(call))
-					continue;
-				if (calls.hasMore())
-					out.hold();
-				return call;
-			} catch (OutOfMemoryError e) {
-				damaged(e);
-				sendFailed(calls.id(), Failure.NO_MEMORY);
-			} catch (EOFException e) {
-				Runtime.getRuntime().exit(0);
-			}
-		}
+	/** Wait for the next call of the handler. */
+	Call next() {
+		return dispatcher.next(false);
 	}
 
-	/** Wait for a free place and take it. Returns false if @call is skipped. */
-	private boolean admit(Call call) {
-		synchronized (out) {
-			while (open >= concurrency)
-				awaitPlace();
-			if (call.hasDeadline && isTooLate(call)) {
-				out.begin(Frame.SKIPPED);
-				out.putInt(Frame.ID, call.id);
-				out.end();
-				return false;
-			}
-			open++;
-			return true;
-		}
+	void sync(int id) {
+		crew.sync(id);
 	}
 
-	/** A call can keep its place without a thread, until the handler closes it. */
-	private void awaitPlace() {
-		out.release();
-		waitsForPlace = true;
-		try {
-			out.wait();
-		} catch (InterruptedException e) {
-			/* only the handler can have done this */
-		}
-		waitsForPlace = false;
+	/** There was no memory to receive the call with this @id. */
+	void lost(int id, OutOfMemoryError error) {
+		damaged(error);
+		sendFailed(id, Failure.NO_MEMORY);
 	}
 
-	/**
-	 * The answers leave before the clock is read. So if the runner has seen no place become
-	 * free by the deadline, it knows that @call never runs.
-	 */
-	private boolean isTooLate(Call call) {
-		out.flush();
-		return isDamaged || System.nanoTime() - call.startByNs > 0;
-	}
-
-	private void freePlace() {
-		open--;
-		if (waitsForPlace)
-			out.notifyAll();
+	boolean isDamaged() {
+		return isDamaged;
 	}
 
 	void run(Call call) {
@@ -255,12 +204,11 @@ public final class Instance implements Call.Host, Server.Host {
 	@Override
 	public void answered(Call call, int code, byte[] headers, byte[] body, int length) {
 		synchronized (out) {
-			out.begin(Frame.ANSWER);
-			out.putInt(Frame.ID, call.id);
+			out.begin(Frame.ANSWER, call.id);
 			out.putInt(Frame.CODE, code);
 			out.put(Frame.HEADERS, headers);
 			out.end(Frame.BODY, body, length);
-			freePlace();
+			dispatcher.forget(call);
 		}
 	}
 
@@ -268,14 +216,13 @@ public final class Instance implements Call.Host, Server.Host {
 	public void failed(Call call, Failure failure) {
 		synchronized (out) {
 			sendFailed(call.id, failure);
-			freePlace();
+			dispatcher.forget(call);
 		}
 	}
 
 	private void sendFailed(int id, Failure failure) {
 		synchronized (out) {
-			out.begin(Frame.FAILED);
-			out.putInt(Frame.ID, id);
+			out.begin(Frame.FAILED, id);
 			failure.finish(out);
 		}
 	}
@@ -286,14 +233,25 @@ public final class Instance implements Call.Host, Server.Host {
 	 */
 	@Override
 	public void leftOpen(Call call) {
-		if (hasWarned || Threads.alive() > threadsBefore + crew.threads())
+		if (hasWarned || handlerHasThreads())
 			return;
 		if (concurrency == 1) {
 			call.abandon();
 			return;
 		}
+		if (call.isLongLived())
+			return;
 		hasWarned = true;
 		log.err.println("jsl: the handler returned without closing the exchange; " +
 			"the call stays open until close() or its timeout");
+	}
+
+	private boolean handlerHasThreads() {
+		int others;
+
+		synchronized (out) {
+			others = Threads.alive() - dispatcher.threads();
+		}
+		return others > threadsBefore + crew.threads();
 	}
 }

@@ -4,16 +4,16 @@ package jsl.agent.http;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import jsl.agent.call.Call;
 import jsl.agent.call.Failure;
+import jsl.agent.call.Response;
 import jsl.agent.protocol.Frame;
 
 /**
- * Collects the answer of an HttpHandler, and is the stream of its body. The exceptions have the
+ * Checks the answer of an HttpHandler, and is the stream of its body. The exceptions have the
  * texts of the JDK's server. The monitor of the call guards all fields.
  *
  * The call ends at close(). It also ends when the body has its announced length and the
@@ -25,15 +25,15 @@ public final class Answer extends OutputStream {
 	public static final int HEADERS_MAX = 64 << 10; /* JSL_RUNNER__HEADERS_MAX */
 	public static final String HEADERS_TOO_LONG =
 		"The headers of the answer exceed " + (HEADERS_MAX >> 10) + " KB";
-	private static final int ANY_LENGTH = -1;
-	private static final int FIRST_BYTES = 256; /* of a body of any length */
+	private static final int FIRST_BYTES = 256; /* of the headers */
 
 	private final Call call;
 	private int code = NO_CODE;
-	private byte[] headers; /* null until begin() */
-	private int announced;
-	private byte[] body = Call.EMPTY;
-	private int length;
+	private Response response; /* null until begin() */
+	private long announced;
+	private long length;
+	private byte[] single; /* for write(int) */
+	private int writers; /* threads that wait for the client in write() */
 	private volatile boolean closed;
 	private boolean isSent;
 	private boolean hasReturned;
@@ -76,16 +76,17 @@ public final class Answer extends OutputStream {
 			!call.method.equals("HEAD");
 
 		synchronized (call) {
-			if (headers != null)
+			if (response != null)
 				throw new IOException("headers already sent");
 			checkOpen();
 			if (hasBody && size < 0)
 				throw new IllegalArgumentException("Content-Length: " + size);
 			if (hasBody)
 				checkLimit(size);
-			headers = fields == null ? Call.EMPTY : encode(fields);
+			announced = !hasBody ? 0 : size == 0 ? Call.UNKNOWN_LENGTH : size;
+			response =
+				call.respond(status, fields == null ? Call.EMPTY : encode(fields), announced);
 			code = status;
-			announced = !hasBody ? 0 : size == 0 ? ANY_LENGTH : (int)size;
 			if (!hasBody)
 				close();
 		}
@@ -110,11 +111,11 @@ public final class Answer extends OutputStream {
 	}
 
 	private void checkLimit(long size) throws IOException {
-		if (size > call.host.bodyMax())
-			throw refuse(Frame.RUN_TOO_LONG, bodyTooLong(call.host.bodyMax()));
+		if (size > call.responseMax())
+			throw refuse(Frame.RUN_TOO_LONG, bodyTooLong(call.responseMax()));
 	}
 
-	public static String bodyTooLong(int max) {
+	public static String bodyTooLong(long max) {
 		return "The body of the answer exceeds " + (max >> 10) + " KB";
 	}
 
@@ -126,7 +127,7 @@ public final class Answer extends OutputStream {
 	}
 
 	private void checkBegun() throws IOException {
-		if (headers == null)
+		if (response == null)
 			throw new IOException("response headers not sent yet");
 	}
 
@@ -139,10 +140,10 @@ public final class Answer extends OutputStream {
 	@Override
 	public void write(int b) throws IOException {
 		synchronized (call) {
-			checkBegun();
-			makeRoom(1);
-			body[length++] = (byte)b;
-			settle();
+			if (single == null)
+				single = new byte[1];
+			single[0] = (byte)b;
+			write(single, 0, 1);
 		}
 	}
 
@@ -153,28 +154,36 @@ public final class Answer extends OutputStream {
 			Objects.checkFromIndexSize(from, count, bytes.length);
 			if (count == 0)
 				return;
-			makeRoom(count);
-			System.arraycopy(bytes, from, body, length, count);
+			checkOpen();
+			if (announced != Call.UNKNOWN_LENGTH && count > announced - length)
+				throw new IOException("too many bytes to write to stream");
+			checkLimit(length + count);
+			writers++;
+			try {
+				response.write(bytes, from, count);
+			} finally {
+				writers--;
+			}
 			length += count;
+			if (length == announced)
+				response.awaitSent();
 			settle();
 		}
 	}
 
-	private void makeRoom(int count) throws IOException {
-		checkOpen();
-		if (announced != ANY_LENGTH && count > announced - length)
-			throw new IOException("too many bytes to write to stream");
-		if (count <= body.length - length)
-			return;
-		checkLimit((long)length + count);
-		body = Arrays.copyOf(body, announced != ANY_LENGTH ? announced
-			: Math.min(Math.max(length + count, 2 * length + FIRST_BYTES), call.host.bodyMax()));
-	}
-
+	/** A complete response needs no stream, unless the handler may still read the request. */
 	@Override
 	public void flush() throws IOException {
 		synchronized (call) {
 			checkBegun();
+			if (closed || isSent)
+				return;
+			if (call.has(Frame.CALL_FLUSH) && length == announced && call.upload == null) {
+				send();
+				return;
+			}
+			response.flush();
+			response.awaitSent();
 		}
 	}
 
@@ -188,6 +197,10 @@ public final class Answer extends OutputStream {
 				giveUp();
 				throw new IOException("insufficient bytes written to stream");
 			}
+			if (writers > 0)
+				throw refuse(Frame.RUN_NO_ANSWER,
+					"The handler closed the response while another thread was writing to it");
+			response.awaitSent();
 			send();
 			closed = true;
 		}
@@ -197,6 +210,7 @@ public final class Answer extends OutputStream {
 	void giveUp() {
 		synchronized (call) {
 			closed = true;
+			call.release();
 			settle();
 		}
 	}
@@ -212,21 +226,21 @@ public final class Answer extends OutputStream {
 	private void settle() {
 		if (!hasReturned || isSent)
 			return;
-		if (headers != null && length == announced)
+		if (response != null && length == announced)
 			send();
 		else if (closed)
 			call.fail(new Failure(Frame.RUN_NO_ANSWER, defect()));
 	}
 
 	private void send() {
-		call.answer(code, headers, body, length);
+		response.end();
 		isSent = true;
 	}
 
 	private String defect() {
-		if (headers == null)
+		if (response == null)
 			return "The handler closed the exchange without calling sendResponseHeaders()";
-		if (announced == ANY_LENGTH)
+		if (announced == Call.UNKNOWN_LENGTH)
 			return "The handler's own output stream did not close the body";
 		return "The handler announced a body of " + announced + " bytes, and wrote " + length;
 	}

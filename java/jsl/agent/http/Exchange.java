@@ -27,7 +27,7 @@ final class Exchange extends HttpExchange {
 	private final URI uri;
 	private Headers requestHeaders;
 	private Headers responseHeaders;
-	private RequestBody requestBody;
+	private InputStream requestBody;
 	private InputStream in; /* null: requestBody */
 	private OutputStream out; /* the answer, or the handler's wrapper of it */
 	private boolean closed;
@@ -86,7 +86,8 @@ final class Exchange extends HttpExchange {
 	@Override
 	public InputStream getRequestBody() {
 		if (requestBody == null)
-			requestBody = new RequestBody(call.body, answer);
+			requestBody = call.upload != null ? new StreamedBody(call.upload)
+				: new RequestBody(call.body, answer);
 		return in != null ? in : requestBody;
 	}
 

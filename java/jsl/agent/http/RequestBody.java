@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Objects;
 
-/** The body of a request. As in the JDK's server, closing the answer closes it too. */
+/** A buffered request body. As in the JDK's server, closing the answer closes it too. */
 final class RequestBody extends InputStream {
 	private final byte[] bytes;
 	private final Answer answer;

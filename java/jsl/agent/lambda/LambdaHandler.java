@@ -3,6 +3,7 @@ package jsl.agent.lambda;
 
 import com.amazonaws.services.lambda.runtime.LambdaRuntimeInternal;
 import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import jsl.agent.call.Call;
@@ -10,6 +11,7 @@ import jsl.agent.call.Failure;
 import jsl.agent.call.Handler;
 import jsl.agent.handler.NoHandler;
 import jsl.agent.http.Answer;
+import jsl.agent.http.StreamedBody;
 import jsl.agent.json.Buffer;
 import jsl.agent.json.JsonWriter;
 import jsl.agent.protocol.Deployment;
@@ -17,7 +19,8 @@ import jsl.agent.protocol.Frame;
 
 /**
  * The adapter for a handler of AWS Lambda. Its payload is the body of the call, an HTTP event
- * that describes the call, or a scheduled event. The call ends when the method returns.
+ * that describes the call, or a scheduled event. The call ends when the method returns, so
+ * its result is always buffered.
  */
 public final class LambdaHandler implements Handler {
 	private static final int OK = 200;
@@ -44,15 +47,25 @@ public final class LambdaHandler implements Handler {
 
 	@Override
 	public void serve(Call call) throws Throwable {
-		LambdaContext context = new LambdaContext(call, variables);
 		boolean isHttp = event != Deployment.EVENT_JSON && !call.isInvoke();
+
+		call.forbidStreamedResponse();
+		if (call.upload != null && !isHttp && method.has(LambdaMethod.INPUT))
+			serve(call, false, new StreamedBody(call.upload));
+		else if (call.upload == null || Payload.collect(call))
+			serve(call, isHttp, null);
+	}
+
+	/** @param stream replaces the payload; may be null */
+	private void serve(Call call, boolean isHttp, InputStream stream) throws Throwable {
+		LambdaContext context = new LambdaContext(call, variables);
 		Buffer result = new Buffer(call.host.bodyMax());
 
 		if (logsJson)
 			LambdaLog.setContext(context);
 		try {
-			invoke(isHttp ? new HttpEvent(call, context).toJson(event) : payloadOf(call), context,
-				result);
+			invoke(isHttp ? new HttpEvent(call, context).toJson(event) : payloadOf(call), stream,
+				context, result);
 		} catch (Exception e) {
 			if (!result.hasOverflowed())
 				throw e;
@@ -81,14 +94,15 @@ public final class LambdaHandler implements Handler {
 			: call.body;
 	}
 
-	private void invoke(byte[] payload, LambdaContext context, Buffer result) throws Throwable {
+	private void invoke(byte[] payload, InputStream stream, LambdaContext context, Buffer result)
+			throws Throwable {
 		Object[] arguments = new Object[method.shape.length()];
 		Object returned;
 
 		if (LambdaRuntimeInternal.getUseLog4jAppender())
 			Log4j.begin(context.getAwsRequestId());
 		for (int i = 0; i < arguments.length; i++)
-			arguments[i] = argument(method.shape.charAt(i), payload, context, result);
+			arguments[i] = argument(method.shape.charAt(i), payload, stream, context, result);
 		try {
 			returned = method.method.invoke(target, arguments);
 		} catch (InvocationTargetException e) {
@@ -100,12 +114,13 @@ public final class LambdaHandler implements Handler {
 			new JsonWriter(result).value(null);
 	}
 
-	private Object argument(char letter, byte[] payload, LambdaContext context, Buffer result) {
+	private Object argument(char letter, byte[] payload, InputStream stream, LambdaContext context,
+			Buffer result) {
 		switch (letter) {
 		case LambdaMethod.VALUE:
 			return method.input.raw == Void.class ? null : mapping.read(payload, method.input);
 		case LambdaMethod.INPUT:
-			return new ByteArrayInputStream(payload);
+			return stream != null ? stream : new ByteArrayInputStream(payload);
 		case LambdaMethod.OUTPUT:
 			return result;
 		default:

@@ -19,6 +19,8 @@ import java.nio.charset.StandardCharsets;
 public final class Frame {
 	/** Of a frame: length and type. Of a field: tag and length. */
 	static final int HEAD_BYTES = 5;
+	/** The most bytes in the BODY of a frame DATA. */
+	public static final int DATA_MAX = 64 << 10;
 
 	/* types, to the agent */
 	static final int COMPILE = 1;
@@ -28,6 +30,8 @@ public final class Frame {
 	public static final int CALL = 5; /* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
 	public static final int SYNC = 6; /* ID; the response is SYNCED */
 	public static final int UNPACK = 8; /* open the STORED files, and answer ENDED */
+	public static final int DETACH = 9; /* ID: the call continues, but no longer needs a place */
+	public static final int CANCEL = 10; /* ID: both streams of the call have failed */
 	/* types, from the agent */
 	public static final int READY = 16;
 	public static final int COMPILED = 17;
@@ -43,9 +47,16 @@ public final class Frame {
 	public static final int SKIPPED = 27; /* ID of a call that will never run */
 	public static final int SYNCED = 28; /* ID: the handlers of all ended calls have returned */
 	public static final int EXHAUSTED = 29; /* no fields: the JVM has run out of memory */
+	public static final int HEAD = 30; /* ID, CODE, HEADERS, ENDLESS; the body is a stream */
+	public static final int FINISHED = 31; /* ID: the regular end of a call after its HEAD */
 	public static final int AWAITS = 55; /* PORT, OTHER_PORT, PROBE: the progress of a start */
 	public static final int PROBED = 56; /* PROBE: the result of a health check */
 	public static final int TEST = 63; /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */
+	/* types for streams, in both directions */
+	public static final int DATA = 33; /* ID, BODY */
+	public static final int END = 34; /* ID */
+	public static final int WINDOW = 36; /* ID, CREDIT */
+	public static final int STOP = 37; /* ID: the receiver wants no more bytes */
 
 	/* tags */
 	public static final int SOURCE = 1; /* bytes of one source file */
@@ -117,6 +128,16 @@ public final class Frame {
 	public static final int NATIVE_ACCESS = 86; /* from the manifest, as the next one */
 	public static final int LAUNCHER_AGENT = 87;
 	public static final int DIRECTORY = 88; /* empty; replaces TASK in the directory layout */
+	public static final int FLAGS = 90; /* u32; the bits are below */
+	public static final int CREDIT = 91; /* u32: further bytes that the sender may send */
+	public static final int ENDLESS = 92; /* empty: the response is an event stream */
+
+	/* flags of CALL */
+	public static final int CALL_MAY_STREAM = 1; /* event streams and large responses */
+	public static final int CALL_FLUSH = 2; /* every flush starts a stream */
+	public static final int CALL_WEBSOCKET = 4; /* the request is a handshake */
+	public static final int CALL_FOLLOWS = 256; /* a stream follows the request */
+	public static final int CALL_BOUNDED = 512; /* the size limit also applies to a stream */
 
 	/* outcomes of COMPILED */
 	public static final int COMPILE_OK = 0;

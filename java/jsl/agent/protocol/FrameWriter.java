@@ -14,7 +14,8 @@ import java.util.Arrays;
  */
 public final class FrameWriter {
 	private static final int BATCH_BYTES = 16 << 10; /* more than this is never held back */
-	private static final int WRITE_MAX = 64 << 10; /* the JDK copies each write as a whole */
+	/** The JDK copies each write as a whole. A batch and a frame DATA fit into one. */
+	private static final int WRITE_MAX = 96 << 10;
 
 	private final OutputStream out;
 	private byte[] buffer = new byte[2 * BATCH_BYTES];
@@ -31,6 +32,18 @@ public final class FrameWriter {
 		buffer[at - 1] = (byte)type;
 	}
 
+	/** Begin a frame about the call with this @id. */
+	public void begin(int type, int id) {
+		begin(type);
+		putInt(Frame.ID, id);
+	}
+
+	/** Send a frame whose only field is @id. */
+	public synchronized void signal(int type, int id) {
+		begin(type, id);
+		end();
+	}
+
 	public void putByte(int tag, int value) {
 		head(tag, 1, 1);
 		buffer[at++] = (byte)value;
@@ -43,20 +56,23 @@ public final class FrameWriter {
 	}
 
 	public void put(int tag, byte[] value) {
-		head(tag, value.length, value.length);
-		append(value, value.length);
+		put(tag, value, 0, value.length);
+	}
+
+	public void put(int tag, byte[] value, int from, int length) {
+		head(tag, length, length);
+		System.arraycopy(value, from, buffer, at, length);
+		at += length;
 	}
 
 	/** End the frame with a field that may be large. */
 	public void end(int tag, byte[] value, int length) {
-		boolean isSmall = length <= BATCH_BYTES;
-
-		head(tag, length, isSmall ? length : 0);
-		if (isSmall) {
-			append(value, length);
+		if (length <= BATCH_BYTES) {
+			put(tag, value, 0, length);
 			end();
 			return;
 		}
+		head(tag, length, 0);
 		setInt(whole, at - whole - Integer.BYTES + length);
 		write(buffer, at);
 		whole = 0;
@@ -96,11 +112,6 @@ public final class FrameWriter {
 		buffer[at] = (byte)tag;
 		setInt(at + 1, length);
 		at += Frame.HEAD_BYTES;
-	}
-
-	private void append(byte[] value, int length) {
-		System.arraycopy(value, 0, buffer, at, length);
-		at += length;
 	}
 
 	private void setInt(int index, int value) {

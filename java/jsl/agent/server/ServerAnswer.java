@@ -3,13 +3,16 @@ package jsl.agent.server;
 
 import java.net.ProtocolException;
 import java.util.Arrays;
+import jsl.agent.call.Ascii;
 import jsl.agent.call.Call;
+import jsl.agent.call.Response;
 import jsl.agent.http.Answer;
 
 /**
  * Parses the answers on one connection to a server (RFC 9112), in pieces of any size. It does no
- * I/O. The gateway checks the names and values of headers. Other clients see the messages of
- * the exceptions, so these quote nothing of the answer.
+ * I/O and stores no body. The bytes after an accepted WebSocket handshake count as a body that ends
+ * with the connection. The gateway checks the names and values of headers. Other clients see the
+ * messages of the exceptions, so these quote nothing of the answer.
  */
 final class ServerAnswer {
 	private static final int FIRST_BYTES = 512;
@@ -32,7 +35,8 @@ final class ServerAnswer {
 
 	private State state;
 	private boolean isForHead;
-	private int bodyMax;
+	private boolean isForHandshake;
+	private long bodyMax;
 	private boolean hasBegun;
 	/** The headers so far as name NUL value NUL, and behind them the line that is being read. */
 	private byte[] text = new byte[FIRST_BYTES];
@@ -42,24 +46,31 @@ final class ServerAnswer {
 	private boolean closes;
 	private boolean isChunked;
 	private boolean hasLocation;
-	private int left; /* bytes of the body or the chunk */
-	private byte[] body;
-	private int length;
+	private boolean namesWebSocket; /* in the header Upgrade */
+	private long length; /* that the head announces */
+	private long left; /* bytes of the body or the chunk */
+	private long total; /* bytes of the body so far */
+	private int decoded;
 
 	/** Expect the answer to the next request. */
-	void reset(boolean forHead, int max) {
+	void reset(boolean forHead, boolean forHandshake, long max) {
 		state = State.STATUS;
 		isForHead = forHead;
+		isForHandshake = forHandshake;
 		bodyMax = max;
 		hasBegun = false;
-		lineAt = lineEnd = length = 0;
-		body = Call.EMPTY;
+		lineAt = lineEnd = 0;
+		total = 0;
 	}
 
-	/** Take the first @count of @bytes. Returns how many belong to this answer. */
+	/**
+	 * Take the first @count of @bytes. Returns how many belong to this answer. Afterwards @bytes
+	 * starts with the decoded() bytes of the body that were among them.
+	 */
 	int add(byte[] bytes, int count) throws ProtocolException {
 		int at = 0;
 
+		decoded = 0;
 		hasBegun = true;
 		while (at < count && state != State.WHOLE)
 			at = state == State.BODY || state == State.CHUNK || state == State.TO_CLOSE
@@ -71,6 +82,10 @@ final class ServerAnswer {
 		return hasBegun;
 	}
 
+	boolean hasHead() {
+		return state != State.STATUS && state != State.HEADER;
+	}
+
 	boolean isWhole() {
 		return state == State.WHOLE;
 	}
@@ -80,9 +95,12 @@ final class ServerAnswer {
 		return state == State.TO_CLOSE;
 	}
 
-	/** Simple servers answer HEAD with a body, which would reach the next call. */
+	/**
+	 * Simple servers answer HEAD with a body, which would reach the next call. A server that has
+	 * refused a handshake may no longer parse HTTP on this connection.
+	 */
 	boolean keepsConnection() {
-		return !closes && !isForHead;
+		return !closes && !isForHead && !isForHandshake;
 	}
 
 	boolean hasLocation() {
@@ -97,15 +115,12 @@ final class ServerAnswer {
 		return Arrays.copyOf(text, lineAt);
 	}
 
-	/** It may be longer than length(). An idle connection so holds no body. */
-	byte[] takeBody() {
-		byte[] taken = body;
-
-		body = Call.EMPTY;
-		return taken;
+	int decoded() {
+		return decoded;
 	}
 
-	int length() {
+	/** The length of the body according to the head, or Call.UNKNOWN_LENGTH. */
+	long length() {
 		return length;
 	}
 
@@ -114,11 +129,13 @@ final class ServerAnswer {
 	}
 
 	private int addBody(byte[] bytes, int from, int to) throws TooLong {
-		int count = state == State.TO_CLOSE ? to - from : Math.min(to - from, left);
+		int count = state == State.TO_CLOSE ? to - from : (int)Math.min(to - from, left);
 
-		makeRoom(count);
-		System.arraycopy(bytes, from, body, length, count);
-		length += count;
+		checkLimit(count);
+		if (from != decoded)
+			System.arraycopy(bytes, from, bytes, decoded, count);
+		decoded += count;
+		total += count;
 		if (state == State.TO_CLOSE)
 			return to;
 		left -= count;
@@ -127,11 +144,9 @@ final class ServerAnswer {
 		return from + count;
 	}
 
-	private void makeRoom(int count) throws TooLong {
-		if (count > bodyMax - length)
+	private void checkLimit(long count) throws TooLong {
+		if (count > bodyMax - total)
 			throw new TooLong(Answer.bodyTooLong(bodyMax));
-		if (count > body.length - length)
-			body = Arrays.copyOf(body, Math.min(Math.max(length + count, 2 * length), bodyMax));
 	}
 
 	/** A header is never longer as a pair than as a line, whose line feed is kept for that. */
@@ -185,13 +200,13 @@ final class ServerAnswer {
 			Ascii.is(text, from, from + MINOR_AT, "http/1.") && text[from + CODE_AT - 1] == ' ' &&
 			(to - from == CODE_END || text[from + CODE_END] == ' ');
 
-		code = isHttp ? Ascii.number(text, from + CODE_AT, from + CODE_END, 10) : UNKNOWN;
+		code = isHttp ? (int)Ascii.number(text, from + CODE_AT, from + CODE_END, 10) : UNKNOWN;
 		if (code < 100)
 			throw malformed("is not HTTP/1.1. The server must serve plain HTTP, without TLS");
-		if (code == 101)
+		if (code == Response.SWITCHING_PROTOCOLS && !isForHandshake)
 			throw malformed("switches the protocol, which a function cannot do");
 		closes = text[from + MINOR_AT] == '0';
-		isChunked = hasLocation = false;
+		isChunked = hasLocation = namesWebSocket = false;
 		left = UNKNOWN;
 		state = State.HEADER;
 	}
@@ -211,13 +226,13 @@ final class ServerAnswer {
 			isChunked = true;
 			return;
 		}
-		if (Ascii.is(text, from, colon, "connection")) {
+		if (Ascii.is(text, from, colon, "connection")) /* the gateway drops it, and what it names */
 			closes |= listsClose(value, end);
-			return;
-		}
 		if (Ascii.is(text, from, colon, "content-length"))
 			takeLength(Ascii.number(text, value, end, 10));
 		hasLocation |= Ascii.is(text, from, colon, "location");
+		if (Ascii.is(text, from, colon, "upgrade"))
+			namesWebSocket = Ascii.is(text, value, end, "websocket");
 		text[colon] = 0;
 		System.arraycopy(text, value, text, colon + 1, end - value);
 		lineAt = colon + 1 + end - value;
@@ -233,24 +248,31 @@ final class ServerAnswer {
 		return false;
 	}
 
-	private void takeLength(int announced) throws ProtocolException {
+	private void takeLength(long announced) throws ProtocolException {
 		if (announced < 0 || left != UNKNOWN && left != announced)
 			throw malformed("has an invalid Content-Length");
 		left = announced;
 	}
 
-	private void endHead() throws TooLong {
-		if (code < 200) { /* the real answer follows */
+	private void endHead() throws ProtocolException {
+		length = Call.UNKNOWN_LENGTH;
+		if (code == Response.SWITCHING_PROTOCOLS) {
+			if (!namesWebSocket)
+				throw malformed("has the status 101 without the header Upgrade: websocket");
+			state = State.TO_CLOSE;
+		} else if (code < 200) { /* the real answer follows */
 			lineAt = 0;
 			state = State.STATUS;
 		} else if (isForHead || code == 204 || code == 304) {
+			length = 0;
 			state = State.WHOLE;
 		} else if (isChunked) {
 			state = State.SIZE;
 		} else if (left == UNKNOWN) {
 			state = State.TO_CLOSE;
 		} else {
-			makeRoom(left);
+			checkLimit(left);
+			length = left;
 			state = left == 0 ? State.WHOLE : State.BODY;
 		}
 	}
@@ -261,7 +283,7 @@ final class ServerAnswer {
 		left = Ascii.number(text, from, Ascii.dropBlanks(text, from, extension), 16);
 		if (left < 0)
 			throw malformed("has a chunk without a valid size");
-		makeRoom(left);
+		checkLimit(left);
 		state = left == 0 ? State.TRAILER : State.CHUNK;
 	}
 }

@@ -16,19 +16,19 @@ import jsl.agent.protocol.FrameWriter;
 /**
  * Passes calls to a server in this JVM, over connections that it keeps. Two threads do all the
  * work, and no socket blocks them. The thread that reads a call also writes its request. The
- * collector reads all answers, and sends those of one pass with one write.
+ * collector reads all answers, and sends those of one pass with one write. Streams are served
+ * in the same way, so they need no threads of their own.
  *
  * There are never more connections than calls have been open at once.
  */
 public final class ServerClient implements Consumer<SelectionKey> {
 	/** Servers close idle connections after seconds. A request must not cross that close. */
 	private static final long IDLE_MAX_NS = 1_000_000_000;
-	private static final int READ_MAX = 64 << 10;
 
 	final InetSocketAddress address;
 	final Selector selector = Selector.open();
 	private final FrameWriter out;
-	private final ByteBuffer input = ByteBuffer.allocate(READ_MAX); /* of the collector */
+	private final ByteBuffer input = ByteBuffer.allocate(Frame.DATA_MAX); /* of the collector */
 	/** A stack, so that few connections stay warm. Its monitor guards it. */
 	private final ArrayDeque<ServerLink> idle = new ArrayDeque<>();
 	private final long wallNs;
@@ -76,8 +76,8 @@ public final class ServerClient implements Consumer<SelectionKey> {
 	}
 
 	/**
-	 * A large request gets a new connection, because it could not be sent again; see ServerLink.
-	 * An idle one is closed for it: a server with one thread may be waiting there.
+	 * A large or streamed request gets a new connection, because it could not be sent again; see
+	 * ServerLink. An idle one is closed for it: a server with one thread may be waiting there.
 	 */
 	private void send(ServerRequest request) {
 		for (ServerLink link; (link = takeIdle()) != null;) {

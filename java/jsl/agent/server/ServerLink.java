@@ -11,6 +11,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import jsl.agent.call.Call;
 import jsl.agent.call.Failure;
+import jsl.agent.call.Response;
 import jsl.agent.protocol.Frame;
 
 /**
@@ -20,8 +21,11 @@ import jsl.agent.protocol.Frame;
  * again on a new connection, but only if the kernel shows that the server has left it unread.
  * A server reads a small request as a whole, so it cannot have acted on a part of it. A reset
  * shows unread bytes too, because the sandbox of a server ignores SO_LINGER.
+ *
+ * A streamed response is read only as far as it has credit. The rest stays in the socket, so a slow
+ * client blocks the server's writes, and needs no buffer here.
  */
-final class ServerLink {
+final class ServerLink implements Call.Listener {
 	private static final Failure TIMED_OUT = new Failure(Frame.RUN_TIMED_OUT, "");
 
 	long idleSinceNs; /* the client's list guards it */
@@ -30,7 +34,11 @@ final class ServerLink {
 	private SocketChannel socket; /* null: closed */
 	private SelectionKey key;
 	private ServerRequest request; /* null: idle */
+	private ServerUpload upload; /* null until a stream follows the request */
+	private Response response; /* null until the head has arrived */
 	private boolean isReused;
+	private boolean cannotWrite;
+	private boolean isHalfClosed; /* the server has ended its side of a tunnel */
 
 	ServerLink(ServerClient client) {
 		this.client = client;
@@ -46,7 +54,7 @@ final class ServerLink {
 			socket.connect(client.address);
 			key = socket.register(client.selector, SelectionKey.OP_CONNECT, this);
 			if (socket.finishConnect())
-				write();
+				advance();
 			client.selector.wakeup();
 		} catch (IOException e) {
 			notConnected(e);
@@ -59,8 +67,7 @@ final class ServerLink {
 			return false;
 		isReused = true;
 		take(next);
-		write();
-		if (!next.isSent())
+		if (advance())
 			client.selector.wakeup();
 		return true;
 	}
@@ -68,28 +75,81 @@ final class ServerLink {
 	private void take(ServerRequest next) {
 		request = next;
 		next.rewind();
-		answer.reset(next.call.method.equals("HEAD"), next.call.host.bodyMax());
+		next.call.listener = this;
+		answer.reset(next.call.method.equals("HEAD"), next.call.has(Frame.CALL_WEBSOCKET),
+			next.call.responseMax());
 	}
 
-	/** The server may answer before it has the whole request, so reading always goes on. */
-	private void write() {
-		boolean hasMore = false;
-
+	@Override
+	public synchronized void changed(Call call) {
+		if (request == null || request.call != call)
+			return;
 		try {
-			request.writeTo(socket);
-			hasMore = !request.isSent();
-		} catch (IOException e) {
-			/* the next read gets the answer, or the end */
+			if (!call.isAlive())
+				end();
+			else if (socket.isConnected() && advance())
+				client.selector.wakeup();
+		} catch (OutOfMemoryError e) {
+			lackMemory();
 		}
-		key.interestOps(SelectionKey.OP_READ | (hasMore ? SelectionKey.OP_WRITE : 0));
+	}
+
+	/**
+	 * Write what can be written, and choose the events to wait for. The server may answer before it
+	 * has the whole request, so reading never waits for writing. Returns true if there is a new
+	 * event, which a sleeping selector does not know yet.
+	 */
+	private boolean advance() {
+		int events = request.call.isAlive() && write() ? SelectionKey.OP_WRITE : 0;
+		int before = key.interestOps();
+
+		if (!request.call.isAlive()) {
+			end();
+			return false;
+		}
+		if (room() > 0)
+			events |= SelectionKey.OP_READ;
+		if (isStreaming() && request.isSent())
+			request.release();
+		key.interestOps(events);
+		return (events & ~before) != 0;
+	}
+
+	/** Returns true if the socket is too full for the rest. */
+	private boolean write() {
+		try {
+			if (!cannotWrite)
+				request.writeTo(socket);
+		} catch (IOException e) {
+			cannotWrite = true; /* the next read gets the answer, or the end */
+		}
+		if (!request.isSent())
+			return !cannotWrite;
+		if (upload == null && (request.hasStreamedBody() || isTunnel()))
+			upload = new ServerUpload(request.call, socket);
+		return upload != null && upload.write();
+	}
+
+	/** How many bytes may be read now. */
+	private int room() {
+		return isHalfClosed ? 0 : response == null ? Frame.DATA_MAX : response.room();
+	}
+
+	private boolean isStreaming() {
+		return response != null && response.isStreaming();
+	}
+
+	private boolean isTunnel() {
+		return response != null && response.isTunnel();
 	}
 
 	/**
 	 * Fail the call if it has taken @wallNs. Returns the time after which this call or a later one
-	 * can be due.
+	 * can be due. The runner limits the time of streamed calls.
 	 */
 	synchronized long timeOut(long nowNs, long wallNs) {
-		long leftNs = request == null ? wallNs : request.beganNs + wallNs - nowNs;
+		long leftNs = request == null || request.call.upload != null || isStreaming() ? wallNs
+			: request.beganNs + wallNs - nowNs;
 
 		if (leftNs > 0)
 			return leftNs;
@@ -102,28 +162,34 @@ final class ServerLink {
 		if (socket == null)
 			return;
 		try {
-			if (key.isConnectable())
-				finishConnect();
-			else if (key.isWritable())
-				write();
-			if (socket != null && key.isReadable())
+			if (key.isConnectable() && !finishConnect())
+				return;
+			if (key.isWritable() && upload != null)
+				upload.resume();
+			if (key.isReadable())
 				read(input);
+			if (request != null)
+				advance();
 		} catch (ServerAnswer.TooLong e) {
 			end().fail(new Failure(Frame.RUN_TOO_LONG, e.getMessage()));
 		} catch (ProtocolException e) {
 			end().fail(new Failure(Frame.RUN_NO_ANSWER, e.getMessage()));
 		} catch (OutOfMemoryError e) {
-			if (request != null)
-				end().damage(Failure.NO_MEMORY);
+			lackMemory();
 		}
 	}
 
-	private void finishConnect() {
+	private void lackMemory() {
+		if (request != null)
+			end().damage(Failure.NO_MEMORY);
+	}
+
+	private boolean finishConnect() {
 		try {
-			if (socket.finishConnect())
-				write();
+			return socket.finishConnect();
 		} catch (IOException e) {
 			notConnected(e);
+			return false;
 		}
 	}
 
@@ -139,7 +205,7 @@ final class ServerLink {
 		int n = -1;
 
 		try {
-			n = socket.read(input.clear());
+			n = socket.read(input.clear().limit(room()));
 		} catch (IOException e) {
 			isReset = true;
 		}
@@ -151,13 +217,49 @@ final class ServerLink {
 		} else if (n < 0) {
 			ended(isReset);
 		} else {
-			boolean hasExcess = answer.add(input.array(), n) < n;
-
-			if (answer.isWhole())
-				deliver(!hasExcess && answer.keepsConnection() && request.isSent());
-			else
-				acknowledge();
+			parse(input);
 		}
+	}
+
+	private void parse(ByteBuffer input) throws ProtocolException {
+		boolean hasExcess = answer.add(input.array(), input.position()) < input.position() ||
+			answer.isWhole() && !input.hasRemaining() && hasMoreInput();
+
+		if (hasExcess && isStreaming() && answer.length() != Call.UNKNOWN_LENGTH)
+			throw new ProtocolException("The server's answer is longer than its Content-Length");
+		if (response == null && answer.hasHead())
+			respond();
+		if (response != null)
+			response.offer(input.array(), 0, answer.decoded());
+		if (answer.isWhole()) {
+			deliver(!hasExcess && answer.keepsConnection() && isRequestSent());
+			return;
+		}
+		if (response != null)
+			response.flush();
+		if (!isTunnel() && input.hasRemaining())
+			acknowledge();
+	}
+
+	private void respond() {
+		byte[] headers = answer.headers();
+
+		if (answer.hasLocation())
+			headers = Redirect.adapt(request.call, headers);
+		response = request.call.respond(answer.code(), headers, answer.length());
+	}
+
+	private boolean hasMoreInput() {
+		try {
+			return socket.read(ByteBuffer.allocate(1)) > 0;
+		} catch (IOException e) {
+			return false;
+		}
+	}
+
+	/** The response can overtake the call of changed() that follows the last bytes of an upload. */
+	private boolean isRequestSent() {
+		return request.isSent() && (upload == null || !upload.write() && upload.isSent());
 	}
 
 	/**
@@ -180,7 +282,10 @@ final class ServerLink {
 	private void ended(boolean isReset) {
 		ServerRequest open = request;
 
-		if (!isReset && answer.endsAtClose()) {
+		if (!isReset && isTunnel()) {
+			isHalfClosed = true;
+			response.end();
+		} else if (!isReset && answer.endsAtClose() && !mayHideReset()) {
 			deliver(false);
 		} else if (isReused && !answer.hasBegun() && (isReset || isUnread())) {
 			end();
@@ -189,6 +294,11 @@ final class ServerLink {
 			end().fail(new Failure(Frame.RUN_NO_ANSWER, "The server closed the connection " +
 				(answer.hasBegun() ? "in the middle of its answer" : "without an answer")));
 		}
+	}
+
+	/** The kernel reports a reset only once, so after a failed write it looks like a close. */
+	private boolean mayHideReset() {
+		return upload != null ? upload.hasFailed() : cannotWrite && isStreaming();
 	}
 
 	/**
@@ -209,24 +319,29 @@ final class ServerLink {
 
 	/** The connection is free before the call's place is, so that the next call finds it. */
 	private void deliver(boolean keeps) {
-		Call call = request.call;
-		byte[] headers = answer.headers();
+		Response complete = response;
 
-		if (answer.hasLocation())
-			headers = Redirect.adapt(call, headers);
-		request = null;
-		if (keeps)
+		clear();
+		if (keeps) {
+			key.interestOps(SelectionKey.OP_READ);
 			client.keep(this);
-		else
+		} else {
 			close();
-		call.answer(answer.code(), headers, answer.takeBody(), answer.length());
+		}
+		complete.end();
+	}
+
+	private void clear() {
+		request = null;
+		upload = null;
+		response = null;
 	}
 
 	/** Close the connection. Returns its call. */
 	private Call end() {
 		Call call = request.call;
 
-		request = null;
+		clear();
 		close();
 		return call;
 	}

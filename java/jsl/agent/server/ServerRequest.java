@@ -4,19 +4,24 @@ package jsl.agent.server;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import jsl.agent.call.Ascii;
 import jsl.agent.call.Call;
+import jsl.agent.protocol.Frame;
 
-/** A call as a request of HTTP/1.1. The agent sets the framing itself. */
+/**
+ * A call as a request of HTTP/1.1. The agent sets the framing itself. A streamed body is not part
+ * of this object; see ServerUpload.
+ */
 final class ServerRequest {
 	/** The usual servers read twice as much at once. */
 	private static final int SMALL_BYTES = 4 << 10;
 	private static final int WRITE_MAX = 64 << 10; /* the JDK copies each write as a whole */
-	private static final int OWN_BYTES = 80; /* room for the text that is added here */
+	private static final int OWN_BYTES = 128; /* room for the text that is added here */
 
 	final Call call;
 	final long beganNs = System.nanoTime();
-	private final byte[] head; /* with the body, if that is small */
-	private final byte[] rest;
+	private byte[] head; /* with the body, if that is small */
+	private byte[] rest;
 	private int length; /* of the head */
 	private int sent;
 
@@ -66,14 +71,26 @@ final class ServerRequest {
 			put(pairs, value, next - 1);
 			endLine();
 		}
-		if (!hasHost) {
-			put("Host: localhost");
-			endLine();
+		if (!hasHost)
+			putLine("Host: localhost");
+		putFraming(hasBody);
+	}
+
+	private void putFraming(boolean hasBody) throws Invalid {
+		if (call.has(Frame.CALL_WEBSOCKET)) {
+			putLine("Upgrade: websocket");
+			putLine("Connection: Upgrade");
+		} else if (call.upload != null) {
+			putLine(call.upload.length == Call.UNKNOWN_LENGTH ? "Transfer-Encoding: chunked"
+				: "Content-Length: " + call.upload.length);
+		} else if (hasBody) {
+			putLine("Content-Length: " + call.body.length);
 		}
-		if (hasBody) {
-			put("Content-Length: " + call.body.length);
-			endLine();
-		}
+	}
+
+	private void putLine(String line) throws Invalid {
+		put(line);
+		endLine();
 	}
 
 	private void put(String text) throws Invalid {
@@ -97,12 +114,22 @@ final class ServerRequest {
 		head[length++] = '\n';
 	}
 
+	boolean hasStreamedBody() {
+		return call.upload != null && !call.has(Frame.CALL_WEBSOCKET);
+	}
+
 	boolean isSmall() {
-		return length + rest.length <= SMALL_BYTES;
+		return length + rest.length <= SMALL_BYTES && !hasStreamedBody();
 	}
 
 	boolean isSent() {
 		return sent == length + rest.length;
+	}
+
+	/** Free the bytes of a request that has been sent, because its response may last for hours. */
+	void release() {
+		head = rest = call.headers = call.body = Call.EMPTY;
+		sent = length = 0;
 	}
 
 	void rewind() {

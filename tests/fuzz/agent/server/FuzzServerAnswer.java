@@ -34,26 +34,34 @@ public final class FuzzServerAnswer implements Target {
 
 	/** The first line of the result has the outcome, and the rest has the details. */
 	private String parse(ServerAnswer answer, byte[] bytes, int step) {
+		boolean isHandshake = bytes.length % 2 == 0;
+		StringBuilder body = new StringBuilder();
 		int at = 0;
 		int fields;
 
-		answer.reset(false, BODY_MAX);
+		answer.reset(false, isHandshake, BODY_MAX);
 		try {
-			while (at < bytes.length && !answer.isWhole())
-				at += answer.add(Arrays.copyOfRange(bytes, at, at + step),
-					Math.min(step, bytes.length - at));
+			while (at < bytes.length && !answer.isWhole()) {
+				byte[] piece = Arrays.copyOfRange(bytes, at, at + step);
+
+				at += answer.add(piece, Math.min(step, bytes.length - at));
+				body.append(Target.latin1(Arrays.copyOf(piece, answer.decoded())));
+			}
 		} catch (ProtocolException e) {
 			return e.getMessage();
 		}
 		if (!answer.isWhole() && !answer.endsAtClose())
 			return "unfinished";
 		fields = Call.fields(answer.headers()).length;
-		Target.must(answer.length() <= BODY_MAX && fields % 2 == 1, "the runner accepts it");
+		Target.must(body.length() <= BODY_MAX && fields % 2 == 1, "the runner accepts it");
+		Target.must(answer.length() == Call.UNKNOWN_LENGTH || answer.length() == body.length(),
+			"the body has the announced length");
+		Target.must(answer.code() >= 200 || isHandshake && answer.endsAtClose(),
+			"only a handshake becomes a tunnel");
 		checkRedirect(answer.headers());
 		return answer.code() / 100 + " " + answer.keepsConnection() + answer.hasLocation() +
-			Math.min(fields, 9) + " " + answer.length() + "\n" + at + " " + answer.code() +
-			Target.latin1(answer.headers()) +
-			Target.latin1(Arrays.copyOf(answer.takeBody(), answer.length()));
+			Math.min(fields, 9) + " " + body.length() + "\n" + at + " " + answer.code() +
+			Target.latin1(answer.headers()) + body;
 	}
 
 	private void checkRedirect(byte[] headers) {
