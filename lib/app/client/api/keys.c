@@ -3,6 +3,8 @@
 
 #include "config.h"
 
+#include <string.h>
+
 #include "app/client/api/keys.h"
 #include "app/client/api/request.h"
 #include "app/client/base/print.h"
@@ -34,6 +36,14 @@ static int merge_limits(const struct client *c, const char *path, const char *na
 	return 0;
 }
 
+/* --allow-domain none stands for the empty list. No host can have that name. */
+static void expand_none(json_t *domains)
+{
+	if (json_array_size(domains) == 1 &&
+	    strcmp(json_string_value(json_array_get(domains, 0)), "none") == 0)
+		json_array_clear(domains);
+}
+
 int client_key_put(const struct client *c, const char *name, const json_t *fields,
 		   json_t **ret_key)
 {
@@ -47,6 +57,7 @@ int client_key_put(const struct client *c, const char *name, const json_t *field
 		return CLIENT_EXIT_USAGE;
 	if (limits != NULL && merge_limits(c, path, name, limits) != 0)
 		return CLIENT_EXIT_CLUSTER;
+	expand_none(json_object_get(body, "domains"));
 	client_send(c, req, body, NULL, &reply);
 	*ret_key = client_answer(c, &reply, name, "name");
 	if (*ret_key != NULL)

@@ -3,6 +3,7 @@
 
 #include "config.h"
 
+#include <curl/curl.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -14,10 +15,35 @@
 #include "app/client/output/result.h"
 #include "base/cleanup.h"
 
+/* @host may be followed by "=ALIAS". It shares the scheme and the port of the gateway. */
+static void print_host(const struct client *c, const char *host)
+{
+	CURLU *url = curl_url();
+	char *scheme = NULL, *port = NULL;
+
+	if (host != NULL &&
+	    curl_url_set(url, CURLUPART_URL, c->gateway, CURLU_GUESS_SCHEME) ==
+		    CURLUE_OK &&
+	    curl_url_get(url, CURLUPART_SCHEME, &scheme, 0) == CURLUE_OK) {
+		const char *alias = strchr(host, '=');
+
+		(void)curl_url_get(url, CURLUPART_PORT, &port, 0);
+		client_complain("%s%s at %s://%.*s%s%s/",
+				alias != NULL ? "and its alias " : "and",
+				alias != NULL ? alias + 1 : "", scheme,
+				(int)strcspn(host, "="), host, port != NULL ? ":" : "",
+				port != NULL ? port : "");
+	}
+	curl_free(port);
+	curl_free(scheme);
+	curl_url_cleanup(url);
+}
+
 /* Says where a handler or a server answers. A program is mostly called through `call`. */
 static void print_address(const struct client *c, const json_t *function)
 {
 	const char *path = client_string(function, "path", NULL);
+	const json_t *domains = json_object_get(function, "domains");
 	size_t len = strlen(c->gateway);
 
 	if (path == NULL ||
@@ -26,6 +52,9 @@ static void print_address(const struct client *c, const json_t *function)
 	while (len > 0 && c->gateway[len - 1] == '/')
 		len--;
 	client_complain("it answers at %.*s%s", (int)len, c->gateway, path);
+	print_host(c, client_string(function, "host", NULL));
+	for (size_t i = 0; i < json_array_size(domains); i++)
+		print_host(c, json_string_value(json_array_get(domains, i)));
 }
 
 /* Says whether students can read the cases. A gateway of 0.2 does not tell. */

@@ -37,6 +37,20 @@ static char *numbers(json_t *object)
 	return text;
 }
 
+static char *texts(const json_t *array)
+{
+	char *text = NULL;
+
+	for (size_t i = 0; json_is_string(json_array_get(array, i)); i++) {
+		char *before = text;
+
+		text = client_format("%s%s%s", i > 0 ? before : "", i > 0 ? "," : "",
+				     json_string_value(json_array_get(array, i)));
+		free(before);
+	}
+	return text;
+}
+
 /* A program that has run has both times, even if one is below a millisecond. */
 static char *seconds(const json_t *timing, const char *field)
 {
@@ -105,6 +119,7 @@ static char *plain_cell(const struct client_column *column, const json_t *row)
 	case CLIENT_CELL_WALL_TIME: return seconds(value, "run_ms");
 	case CLIENT_CELL_MB: return n > 0 ? client_format("%.0fMB", n / (1 << 20)) : NULL;
 	case CLIENT_CELL_MESSAGE: return *text != '\0' ? message(text) : NULL;
+	case CLIENT_CELL_TEXTS: return texts(value);
 	case CLIENT_CELL_NUMBERS: return numbers(value);
 	case CLIENT_CELL_PLAIN: break;
 	}

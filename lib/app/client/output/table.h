@@ -21,6 +21,7 @@ enum client_cell {
 	CLIENT_CELL_MB,	       /* of a number of bytes */
 	CLIENT_CELL_MESSAGE,   /* its first line, and one that names a crashed thread */
 	CLIENT_CELL_NUMBERS,   /* of an object, as name=value */
+	CLIENT_CELL_TEXTS,     /* of an array */
 };
 
 struct client_column {
@@ -30,7 +31,7 @@ struct client_column {
 	size_t width; /* in characters; grows with the cells */
 };
 
-#define CLIENT_COLUMNS_MAX 16
+#define CLIENT_COLUMNS_MAX 20
 
 struct client_table {
 	struct client_column columns[CLIENT_COLUMNS_MAX + 1];
