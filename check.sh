@@ -79,7 +79,7 @@ build_tests() {
 part() {
 	# shellcheck disable=SC2046
 	install_extra $(packages "$1")
-	unpack_nginx
+	unpack_proxies
 	case $1 in
 	plain)
 		build build/plain --enable-werror

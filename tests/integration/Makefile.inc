@@ -42,11 +42,11 @@ cluster_tests = \
 	%D%/join.sh \
 	%D%/leader_killed.sh \
 	%D%/names.sh \
-	%D%/nginx.sh \
 	%D%/notify.sh \
 	%D%/poison.sh \
 	%D%/refusals.sh \
 	%D%/restarts.sh \
+	%D%/reverse_proxies.py \
 	%D%/secret.sh \
 	%D%/voter_lists.sh \
 	%D%/voter_replaced.sh \

@@ -75,18 +75,20 @@ install_extra() {
 		--no-install-recommends $known </dev/null || echo "could not install:$known" >&2
 }
 
-# unpack_nginx: puts Debian's nginx on the PATH, for tests/integration/nginx.sh. Installing the
-# package would start a web server on port 80, so it is only unpacked, into build/nginx.
-unpack_nginx() {
-	PATH=$PATH:$PWD/build/nginx/usr/sbin
-	[ ! -x /usr/sbin/nginx ] && ! command -v nginx >/dev/null && command -v apt-get >/dev/null ||
-		return 0
-	mkdir -p build/nginx
-	(
-		cd build/nginx &&
-			{ apt-get download -q nginx || { as_root apt-get update -q && apt-get download -q nginx; }; } &&
-			dpkg-deb -x nginx_*.deb .
-	) </dev/null || echo "could not unpack nginx" >&2
+# unpack_proxies: puts Debian's Caddy and nginx on the PATH, for tests/lib/fixture/proxies.py.
+# Installing either package would start a web server on port 80, so they are only unpacked.
+unpack_proxies() {
+	local name
+	PATH=$PATH:$PWD/build/proxies/usr/bin:$PWD/build/proxies/usr/sbin
+	command -v apt-get >/dev/null || return 0
+	mkdir -p build/proxies
+	for name in caddy nginx; do
+		[ -x "/usr/sbin/$name" ] || command -v "$name" >/dev/null || (
+			cd build/proxies &&
+				{ apt-get download -q "$name" || { as_root apt-get update -q && apt-get download -q "$name"; }; } &&
+				dpkg-deb -x "$name"_*.deb .
+		) </dev/null || echo "could not unpack $name" >&2
+	done
 }
 
 # configure_tree DIR [CONFIGURE-OPTION...]: runs configure in DIR. If DIR was configured with other

@@ -9,7 +9,7 @@ cp check.sh "$tmp"
 cp tests/lib/run.sh "$tmp/tests/lib"
 cp tools/release/skips.txt "$tmp/tools/release"
 cd "$tmp" || exit 1
-printf '%s() { :; }\n' install_missing install_extra unpack_nginx build >tests/lib/build.sh
+printf '%s() { :; }\n' install_missing install_extra unpack_proxies build >tests/lib/build.sh
 export PATH="$tmp/bin:$PATH" JSL_SRC="$tmp" JSL_BUILD="$tmp/build/plain"
 
 # script FILE TEXT

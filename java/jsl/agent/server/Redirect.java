@@ -41,6 +41,11 @@ final class Redirect {
 	}
 
 	private static String below(String prefix, String path) {
-		return path.startsWith(FUNCTIONS) ? path : prefix + path;
+		// A reverse proxy may serve the whole gateway below a path of its own.
+		String gateway = prefix.substring(0, Math.max(prefix.indexOf(FUNCTIONS), 0));
+
+		if (path.startsWith(gateway + FUNCTIONS) || path.startsWith(prefix + "/"))
+			return path;
+		return (path.startsWith(FUNCTIONS) ? gateway : prefix) + path;
 	}
 }

@@ -1,0 +1,137 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""A gateway behind Caddy and nginx, with deploy/Caddyfile and deploy/nginx.conf."""
+
+import re
+import ssl
+import subprocess
+import unittest
+from contextlib import closing
+
+from fixture import BIN, CONNECTION_ERRORS, SOURCE, WAIT_S, Cluster, read_events, wait_for
+from fixture.proxies import (FUNCTIONS_DOMAIN, GATEWAY_SETTINGS, LOOPBACK, VISITOR, Caddy,
+                             HttpsClient, Nginx, find_program, isolate_network)
+from fixture.streams import SERVER, WebSocket, checksum, pattern
+
+MIRROR = {"source": (SOURCE / "tests/integration/api/Mirror.java").read_text(), "server": True}
+LARGE = pattern(20 << 20)
+NAP = """class Nap { public static void main(String[] args) throws Exception {
+    System.out.println("early"); Thread.sleep(600000); } }"""
+
+for program in "caddy", "nginx", "openssl":
+    find_program(program)
+isolate_network()
+cluster = Cluster(settings="runner { slots = 1 archive = no }", token="token-of-the-test")
+cluster.gateway.settings = GATEWAY_SETTINGS
+api = cluster.start().gateway.client
+for name, fields in ("shop", MIRROR), ("live", SERVER | {"stream": True, "max_body_mb": 32}):
+    api.expect(201, "PUT", f"/functions/{name}",
+               fields | {"access": "public", "domains": [f"{name}.example.com"], "force": True})
+caddy = Caddy(cluster.gateway)
+nginx = Nginx(cluster.gateway, "shop.example.com", "live.example.com")
+
+
+def ways_to(function: str) -> list[tuple[HttpsClient, str]]:
+    """A client and a path prefix for each site of each proxy."""
+    return [way for proxy in (caddy, nginx) for way in (
+        (proxy.client(proxy.host), f"{proxy.prefix}/fn/{function}"),
+        (proxy.client(f"{function}.example.com"), ""))]
+
+
+def http2(client: HttpsClient, path: str, body: bytes = b"") -> bytes:
+    upload = ["--upload-file", "-"] if body else []
+    run = subprocess.run(
+        ["curl", "--silent", "--fail", "--http2", "--cacert", str(client.authority), *upload,
+         "--connect-to", f"::{LOOPBACK}:", "--write-out", "%{stderr}%{http_version}",
+         client.url(path)], input=body, capture_output=True, check=True, timeout=WAIT_S)
+    assert run.stderr == b"2", run.stderr
+    return run.stdout
+
+
+class Api(unittest.TestCase):
+    def test_a_job_has_its_location_and_its_events(self) -> None:
+        for proxy in caddy, nginx:
+            admin = proxy.admin
+            job = admin.ok("POST", f"{proxy.prefix}/jobs", NAP, Origin=admin.url())
+            path = job.headers["Location"]
+            self.assertEqual(path, f"{proxy.prefix}/jobs/{job.json['id']}")
+            with admin.open("GET", path, Accept="text/event-stream") as stream:
+                self.assertTrue(any("early" in event["data"] for event in read_events(stream)))
+                self.assertEqual(admin.expect(200, "GET", path)["status"], "running")
+                admin.expect(200, "POST", f"{path}/cancel")
+                self.assertIn(b"event: end", stream.read())
+
+    def test_the_client_works_below_a_prefix(self) -> None:
+        self.assertIn(b"shop", subprocess.check_output(
+            [BIN / "jsl-client", "-g", nginx.client(LOOPBACK).url("/jsl"), "functions",
+             "--cacert", nginx.authority, "--token-file", cluster.dir / "gateway-100.token"]))
+
+    def test_the_console_finds_its_files(self) -> None:
+        self.assertEqual(nginx.admin.send("GET", "/jsl").headers["Location"], "/jsl/")
+        for proxy in caddy, nginx:
+            visitor = proxy.client(proxy.host)
+            page = visitor.ok("GET", f"{proxy.prefix}/").text
+            files = re.findall('(?:src|href)="([^"#]+)"', page)
+            self.assertTrue(files)
+            for file in files:
+                visitor.expect(200, "GET", f"{proxy.prefix}/{file}")
+
+    def test_refusals_are_those_of_the_gateway(self) -> None:
+        for proxy in caddy, nginx:
+            admin, keys = proxy.admin, f"{proxy.prefix}/keys"
+            proxy.client(proxy.host).expect(401, "GET", keys)
+            admin.expect(403, "GET", keys, Origin="https://other.test")
+            admin.expect(403, "GET", f"{proxy.prefix}/known-host?domain=shop.example.com")
+            self.assertIn("origins", admin.expect(404, "GET", keys, Host="other.test")["detail"])
+        refusal = nginx.admin.expect(413, "POST", "/jsl/jobs", LARGE[:5 << 20])
+        self.assertIn("body-kb", refusal["detail"])
+
+    def test_nginx_writes_no_file_to_its_disk(self) -> None:
+        (nginx.dir / "client_body").rmdir()
+        path = nginx.admin.ok("POST", "/jsl/files", LARGE).headers["Location"]
+        self.assertEqual(checksum(nginx.admin.expect(200, "GET", path)), checksum(LARGE))
+
+
+class Calls(unittest.TestCase):
+    def test_a_function_sees_its_client_whatever_that_claims(self) -> None:
+        claims = {"For": "127.0.0.77", "Proto": "http", "Host": "other.test", "Prefix": "/other",
+                  "Port": "1", "User": "root"}
+        for client, prefix in ways_to("shop"):
+            got = client.ok("GET", f"{prefix}/",
+                            **{f"X-Forwarded-{k}": v for k, v in claims.items()}).headers
+            self.assertEqual([got[f"X-Got-X-Forwarded-{name}"] for name in claims],
+                             [VISITOR, "https", client.address, prefix, None, None])
+
+    def test_the_target_arrives_as_it_was_sent(self) -> None:
+        for client, prefix in ways_to("shop"):
+            for target in "/a%2Fb", "/a//b;c?d=%26&e", "/a%20b%25":
+                self.assertEqual(client.ok("GET", prefix + target).headers["X-Target"], target)
+
+    def test_redirects_keep_https_and_the_prefix(self) -> None:
+        for client, prefix in ways_to("shop"):
+            for sent, wanted in ((f"http://{client.address}/login", client.url(f"{prefix}/login")),
+                                 ("/login", f"{prefix}/login"),
+                                 (f"{prefix}/login", f"{prefix}/login"),
+                                 ("/fn/live/", prefix.removesuffix("/fn/shop") + "/fn/live/"),
+                                 ("//other.test/", "//other.test/")):
+                response = client.ok("GET", f"{prefix}/", Go_To=sent)
+                self.assertEqual(response.headers["Location"], wanted)
+
+    def test_the_host_of_a_function_has_no_route_of_the_gateway(self) -> None:
+        for proxy in caddy, nginx:
+            client = proxy.client(f"shop.{FUNCTIONS_DOMAIN}", api.token)
+            self.assertEqual(client.ok("GET", "/keys").headers["X-Target"], "/keys")
+
+    def test_caddy_gets_a_certificate_only_for_a_known_host(self) -> None:
+        clients = [caddy.client("new.example.com"), caddy.client(f"prod.shop.{FUNCTIONS_DOMAIN}")]
+        for client in clients:
+            with self.assertRaisesRegex(ssl.SSLError, "alert"):
+                client.send("GET", "/")
+        api.ok("PUT", "/functions/shop", {"domains": ["shop.example.com", "new.example.com"]})
+        api.ok("PUT", "/functions/shop/aliases/prod", {"version": 1})
+        for client in clients:
+            client.ok("GET", "/")
+
+
+with cluster:
+    unittest.main()
