@@ -43,7 +43,7 @@ sources() {
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
 	cluster) world_sources && echo "$src"/tests/sim/{cluster_stories,faults}.c ;;
 	functions)
-		echo "$src"/lib/{base/*,app/functions/{model/placement,pool/*,router/*}}.c
+		echo "$src"/lib/{base/*,app/functions/{model/placement,pool/*,router/*},request/stream}.c
 		echo "$src"/tests/sim/{functions/*,options}.c
 		return
 		;;

@@ -43,6 +43,8 @@ none|store_owners|0|nothing
 none|store_parts|0|nothing
 none|pool|0|nothing
 none|pool_replace|0|nothing
+none|pool_streams|0|nothing
+none|pool_nested|0|nothing
 none|functions|200|nothing
 none|uploads|100|nothing
 none|store_catalog|0|nothing
@@ -459,6 +461,27 @@ W5_PING|functions|200|a silent worker gets a ping
 W5_DOUBT|functions|200|a silent worker gets no new calls
 W5_SILENT|functions|200|a silent worker's calls are lost
 W5_TICKS|functions|200|a stopped gateway blames no worker
+W5_READ|functions|200|a call that was read is not resent
+W5_HEAD|functions|1|nor is a call with a response head
+W5_STREAMS|functions|1|a worker with streams is watched
+W20_FEATURE|functions|1|an old worker gets no stream
+W20_ELSEWHERE|functions|1|a handshake tries other workers
+W20_ESTIMATE|functions|1|a stream is no long call
+W20_DETACH|functions|1|a server's stream frees its place
+W20_ROOM|functions|30|handshakes keep to max_streams
+W20_GROW|functions|1|max_streams starts an instance
+W20_DEADLINE|functions|200|streams cannot prevent a stop
+W20_GRACE|functions|200|streams last until their deadline
+W20_AHEAD|pool_streams|0|a stream is not sent ahead
+W20_BUSY|pool_streams|0|an instance with streams is not idle
+W20_REPLACED|pool_streams|0|streams leave a replaced version
+W20_DELETED|pool_streams|0|a deletion closes streams
+W20_HOSTING|pool_streams|0|so does the loss of hosting
+W3_NESTED|pool_nested|0|callers leave a core to their target
+W8_CALLERS|pool_nested|0|a target evicts no busy caller
+W8_HELD|pool_nested|0|nor waits for one that drains
+W8_GUEST|functions|1|it may start in the reserve
+W8_GUESTS|pool_nested|0|guests have limits
 W9_LEFT|functions|1|a worker that left ends its calls
 W2_POOL|functions|200|a worker keeps to its part
 W3_LAZY|functions|1|a short wait starts no instance

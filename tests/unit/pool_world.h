@@ -14,12 +14,14 @@
 #include "app/functions/pool/pool.h"
 #include "base/util.h"
 
-#define MB	 (UINT64_C(1) << 20)
-#define VERSIONS 16
-#define JVMS	 64
-#define CALLS	 4096
-#define END_MS	 10 /* from a STOP to the end */
-#define NEVER	 UINT64_MAX
+#define MB		  (UINT64_C(1) << 20)
+#define VERSIONS	  16
+#define JVMS		  64
+#define CALLS		  4096
+#define END_MS		  10 /* from a STOP to the end */
+#define DRAIN_MS	  10000
+#define REPLACED_DRAIN_MS 30000
+#define NEVER		  UINT64_MAX
 
 struct version {
 	struct jsl_version_settings settings;
@@ -45,6 +47,8 @@ struct call {
 	int outcome; /* or an enum jsl_pool_rejection */
 	uint64_t run_ms, ends_at;
 	struct jvm *jvm;
+	bool streams; /* a CUT ends it */
+	enum jsl_pool_cut cut;
 	uint64_t revision; /* that ran it */
 };
 
@@ -75,6 +79,9 @@ static struct jsl_pool_opts usual_opts(void)
 {
 	return (struct jsl_pool_opts){.memory_bytes = 10000 * MB,
 				      .cores = 2,
+				      .drain_us = DRAIN_MS * UINT64_C(1000),
+				      .replaced_drain_us =
+					      REPLACED_DRAIN_MS * UINT64_C(1000),
 				      .waiting_calls = 1000,
 				      .waiting_bytes = 100 * MB};
 }
@@ -94,6 +101,7 @@ static void begin_with(struct jsl_pool_opts opts)
 							      .owner = n,
 							      .concurrency = 1,
 							      .max_here = 8,
+							      .max_streams = 100,
 							      .idle_ms = 600000,
 							      .memory_bytes = 100 * MB,
 							      .current = true},
@@ -137,6 +145,17 @@ static void run_call(const struct jsl_pool_action *a)
 	demand(c->jvm->number == a->call->number, "a call runs in another version");
 }
 
+static void cut_streams(const struct jsl_pool_action *a)
+{
+	for (struct call *c = w.calls; c < w.calls + w.n_calls; c++) {
+		if (c->outcome == RUNS && c->streams &&
+		    c->jvm == jsl_pool_arg(a->instance)) {
+			c->cut = a->cut;
+			c->ends_at = w.now;
+		}
+	}
+}
+
 static void carry_out(const struct jsl_pool_action *a)
 {
 	struct version *v = version_of(a->number);
@@ -145,6 +164,7 @@ static void carry_out(const struct jsl_pool_action *a)
 
 	switch (a->kind) {
 	case JSL_POOL_RUN: run_call(a); break;
+	case JSL_POOL_CUT: cut_streams(a); break;
 	case JSL_POOL_START: start_jvm(a); break;
 	case JSL_POOL_REPORT: v->report = jsl_pool_report(w.pool, a->number); break;
 	case JSL_POOL_FORGET:
@@ -182,14 +202,16 @@ static void act(void)
 	demand(jsl_pool_deadline(w.pool) > now_us(), "the deadline has passed");
 }
 
-static void describe(uint64_t number)
+static inline void describe(uint64_t number)
 {
 	demand(jsl_pool_describe(w.pool, now_us(), &w.versions[number].settings) == 0,
 	       "no memory");
 	act();
 }
 
-static struct call *call(uint64_t number, uint64_t run_ms)
+enum { HAS_STREAM = 1, HANDSHAKE = 2, NESTED = 4 };
+
+static struct call *call_with(uint64_t number, uint64_t run_ms, unsigned flags)
 {
 	const struct version *v = &w.versions[number];
 	struct call *c = &w.calls[w.n_calls++];
@@ -200,6 +222,9 @@ static struct call *call(uint64_t number, uint64_t run_ms)
 				      .part = v->settings.max_here,
 				      .wait_ms = w.wait_ms,
 				      .patience_ms = w.patience_ms,
+				      .has_stream = flags & (HAS_STREAM | HANDSHAKE),
+				      .handshake = flags & HANDSHAKE,
+				      .nested = flags & NESTED,
 				      .bytes = 1000},
 			   .outcome = WAITS,
 			   .run_ms = run_ms};
@@ -208,6 +233,11 @@ static struct call *call(uint64_t number, uint64_t run_ms)
 	jsl_pool_call(w.pool, now_us(), &c->pooled);
 	act();
 	return c;
+}
+
+static struct call *call(uint64_t number, uint64_t run_ms)
+{
+	return call_with(number, run_ms, 0);
 }
 
 static void put_back(struct call *c)
@@ -348,7 +378,7 @@ static void warm(uint64_t number)
 }
 
 /* Keep @n calls of @run_ms open for @ms. */
-static void load(uint64_t number, size_t n, uint64_t run_ms, uint64_t ms)
+static inline void load(uint64_t number, size_t n, uint64_t run_ms, uint64_t ms)
 {
 	struct call *open[64] = {0};
 

@@ -76,13 +76,14 @@ static const struct jsl_message_call sample = {
 	.rollout = 9,
 	.call = {.method = "POST",
 		 .target = "/a?b",
+		 .flags = JSL_CALL_FLUSH,
 		 .headers = {"Host\0x", 7},
 		 .body = {"hi", 2}},
 };
 
 START_TEST(a_call_keeps_its_fields_and_takes_new_terms)
 {
-	struct jsl_message_terms terms = {3, 60000, 500, true};
+	struct jsl_message_terms terms = {3, 60000, 500, true, true};
 	struct jsl_message_call m;
 	struct jsl_blob *blob;
 
@@ -92,6 +93,7 @@ START_TEST(a_call_keeps_its_fields_and_takes_new_terms)
 	ck_assert(m.number == 7 && m.revision == 2 && m.rollout == 9);
 	ck_assert(m.terms.part == 3 && m.terms.queue_wait_ms == 60000);
 	ck_assert(m.terms.patience_ms == 500 && m.terms.ready_only);
+	ck_assert(m.terms.nested && m.call.flags == JSL_CALL_FLUSH);
 	ck_assert_str_eq(m.call.method, "POST");
 	ck_assert_str_eq(m.call.target, "/a?b");
 	ck_assert_str_eq(m.call.request_id, "");
@@ -180,6 +182,7 @@ START_TEST(the_messages_of_0_3_are_understood)
 	blob = with_short_head(blob, 30);
 	ck_assert_int_eq(jsl_message_call_decode(blob, &call), 0);
 	ck_assert(call.revision == 2 && call.rollout == 0 && !call.terms.ready_only);
+	ck_assert_uint_eq(call.call.flags, 0);
 	jsl_blob_unref(blob);
 	ck_assert_int_eq(jsl_message_answer_encode(&answer, &blob), 0);
 	blob = with_short_head(blob, 44);

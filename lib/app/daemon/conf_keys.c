@@ -225,6 +225,7 @@ static const struct jsl_conf__key functions_keys[] = {
 	U32("inodes", functions.inodes, 1, 100000000, 65536),
 	U32("max-body-mb", functions.max_body_mb, 1, 1048576, 10240),
 	U64("handover-ms", functions.handover_ms, 0, DAY_MS, 60000),
+	U64("stream-drain-ms", functions.stream_drain_ms, 1, DAY_MS, 30000),
 	U64("leaderless-ms", functions.leaderless_ms, 1000, 365 * DAY_MS, DAY_MS),
 	{0},
 };

@@ -11,6 +11,7 @@ sim_tests += %D%/test_sim_functions
 	%D%/rollout.c \
 	%D%/rules.c \
 	%D%/stories.c \
+	%D%/streams.c \
 	%D%/test_sim_functions.c \
 	%D%/worker.c \
 	%D%/world.c %D%/world.h \

@@ -12,6 +12,8 @@
 #include "app/store/model/features.h"
 #include "world.h"
 
+#define NEW_FEATURES (JSL_FEATURE_RELEASES | JSL_FEATURE_STREAMS)
+
 /* ---- the catalog ---- */
 
 static void on_catalog(struct world *w, struct node *n, void *arg)
@@ -59,8 +61,10 @@ void version_publish(struct world *w, struct version *v)
 
 	v->older = f->newest;
 	v->created = next_edition(w);
-	if (v->older != NULL)
+	if (v->older != NULL) {
 		v->older->replaced = v->created;
+		v->older->replaced_us = w->now_us;
+	}
 	f->newest = v;
 	trace(w, "function %td has version %" PRIu64, f - w->functions, v->number);
 }
@@ -161,9 +165,8 @@ size_t node_members(const struct world *w, const struct node *n,
 				.unfit = !n->view[i].fit,
 				.app_meta = jdks,
 				.app_meta_len = strlen(jdks),
-				.features =
-					JSL_FEATURE_HANDLERS |
-					(w->nodes[i].of_0_3 ? 0 : JSL_FEATURE_RELEASES),
+				.features = JSL_FEATURE_HANDLERS |
+					    (w->nodes[i].of_0_3 ? 0 : NEW_FEATURES),
 				.conditions = n->view[i].draining ? JSL_NODE_DRAINING : 0,
 			};
 	}

@@ -218,6 +218,21 @@ static struct function draw_wild(struct world *w)
 	return f;
 }
 
+static void draw_streams(struct world *w, struct function *f)
+{
+	f->stream_us = PICK(w, 0, SECONDS, 10 * SECONDS, 60 * SECONDS);
+	f->settings.server = chance(w, 70);
+	f->settings.max_streams = (uint32_t)PICK(w, 1, 4, 2048);
+}
+
+static void draw_service(struct world *w, struct function *f)
+{
+	if (w->n_functions == 1 || chance(w, 40))
+		return;
+	f->service = &w->functions[between(w, 1, w->n_functions - 1)];
+	f->service->is_service = true;
+}
+
 struct world *world_draw(uint64_t seed)
 {
 	struct world *w =
@@ -236,6 +251,10 @@ struct world *world_draw(uint64_t seed)
 	clients_start(w, function_add(w, &f));
 	for (uint64_t n = between(w, 0, 6); n > 0; n--) {
 		f = draw_wild(w);
+		if (seed % 5 >= 3)
+			draw_streams(w, &f);
+		if (seed % 7 >= 5)
+			draw_service(w, &f);
 		clients_start(w, function_add(w, &f));
 	}
 	w->striking = chance(w, 67);

@@ -31,6 +31,10 @@ static void end(struct world *w, struct call *c, enum jsl_answer_kind kind)
 	rules_end(w, c, kind);
 	c->ended = true;
 	jsl_list_remove(&c->link);
+	stream_release(c);
+	if (c->caller != NULL)
+		instance_resume(w, c->caller);
+	f->streams -= c->has_head;
 	f->ends[kind]++;
 	f->slowest_us = jsl_max(f->slowest_us, w->now_us - c->began_us);
 	w->hash = (w->hash ^ kind) * UINT64_C(0x100000001b3);
@@ -66,6 +70,24 @@ static void note_loss(struct world *w, struct call *c)
 	c->lost_us = w->now_us;
 }
 
+static void take_head(struct world *w, struct request *q)
+{
+	struct call *c = q->call;
+
+	c->answered = c->has_head = true;
+	c->version->function->streams++;
+	q->head.result.stream = c->stream;
+	expect(w,
+	       jsl_router_answered(c->gateway->router, w->now_us, &c->routed, &q->head),
+	       "W5: the head of a response is dropped");
+}
+
+static void end_stream(struct world *w, struct call *c, enum jsl_answer_kind kind)
+{
+	jsl_router_cancel(c->gateway->router, &c->routed);
+	end(w, c, kind);
+}
+
 void gateway_replied(struct world *w, struct request *q)
 {
 	struct jsl_router *router = q->gateway->router;
@@ -78,6 +100,14 @@ void gateway_replied(struct world *w, struct request *q)
 	}
 	if (c == NULL) {
 		jsl_router_pinged(router, q->worker->id, true);
+		return;
+	}
+	if (c->has_head) {
+		end_stream(w, c, q->answer.kind);
+		return;
+	}
+	if (q->head.kind != 0) {
+		take_head(w, q);
 		return;
 	}
 	c->request = NULL;
@@ -108,8 +138,11 @@ void gateway_failed(struct world *w, struct request *q, bool sent)
 	else
 		c->taken--;
 	c->request = NULL;
-	jsl_router_failed(router, w->now_us, &c->routed,
-			  sent ? JSL_ROUTER_BROKEN : JSL_ROUTER_UNREACHABLE);
+	if (c->has_head)
+		end_stream(w, c, JSL_ANSWER_LOST);
+	else
+		jsl_router_failed(router, w->now_us, &c->routed,
+				  sent ? JSL_ROUTER_BROKEN : JSL_ROUTER_UNREACHABLE);
 }
 
 /* ---- the actions of the router ---- */
@@ -200,7 +233,8 @@ static bool is_key_at_bound(const struct node *g, unsigned key)
 	return n >= CALLS_MAX;
 }
 
-struct call *gateway_call(struct world *w, struct node *g, struct function *f, bool get)
+struct call *gateway_call_as(struct world *w, struct node *g, struct function *f,
+			     bool get, enum shape shape, struct request *caller)
 {
 	struct jsl_version_settings settings = f->settings;
 	struct version *v = look_up(g, f);
@@ -215,6 +249,11 @@ struct call *gateway_call(struct world *w, struct node *g, struct function *f, b
 	c->began_us = w->now_us;
 	c->routed.repeatable = c->repeatable = get || f->repeat;
 	c->routed.wait_ms = f->wait_ms;
+	c->routed.nested = caller != NULL;
+	c->caller = caller;
+	c->shape = shape;
+	if (shape != BUFFERED)
+		stream_create(c);
 	jsl_list_push_back(&g->calls, &c->link);
 	f->calls++;
 	settings.number = v->number;
@@ -224,6 +263,16 @@ struct call *gateway_call(struct world *w, struct node *g, struct function *f, b
 	       "out of memory");
 	node_act(w, g);
 	return c;
+}
+
+struct call *gateway_call(struct world *w, struct node *g, struct function *f, bool get)
+{
+	enum shape shape = BUFFERED;
+
+	if (f->stream_us != 0 && chance(w, 20))
+		shape = (enum shape)between(w, DOWNLOAD,
+					    f->settings.server ? HANDSHAKE : UPLOAD);
+	return gateway_call_as(w, g, f, get, shape, NULL);
 }
 
 static void on_client_left(struct world *w, struct node *g, void *arg)

@@ -123,17 +123,21 @@ static void on_stopped(struct world *w, struct node *n, void *i)
 
 void instance_stop(struct world *w, struct instance *i)
 {
-	expect(w, i->n_running == 0, "W9: an instance is stopped during a call");
+	expect(w, jsl_list_empty(&i->running),
+	       "W9: an instance is stopped during a call");
 	i->stopping = true;
 	after(w, between(w, MS, 50 * MS), i->worker, on_stopped, i);
 }
 
 /* ---- calls ---- */
 
+static void begin(struct world *w, struct instance *i, struct request *q);
+
 static void conclude(struct world *w, struct request *q)
 {
 	jsl_list_remove(&q->running);
-	q->instance->n_running--;
+	q->instance->n_running -= !q->detached;
+	q->instance->n_streams -= q->detached || q->call->shape == HANDSHAKE;
 	q->instance = NULL;
 	jsl_pool_answered(q->worker->pool, w->now_us, &q->pooled,
 			  q->answer.result.run_us);
@@ -161,15 +165,30 @@ static void crash(struct world *w, struct instance *i)
 	end(w, i, false);
 }
 
+void instance_run_next(struct world *w, struct instance *i)
+{
+	if (i->n_running < function_of(i)->settings.concurrency &&
+	    !jsl_list_empty(&i->ahead))
+		begin(w, i, request_of(jsl_list_pop_front(&i->ahead)));
+}
+
+void instance_finish(struct world *w, struct request *q)
+{
+	struct instance *i = q->instance;
+
+	conclude(w, q);
+	instance_run_next(w, i);
+}
+
 static void on_done(struct world *w, struct node *n, void *arg)
 {
 	struct request *q = arg;
 	struct instance *i = q->instance;
-	struct jsl_list *next;
 
 	(void)n;
-	if (i == NULL)
+	if (i == NULL || q->done)
 		return;
+	q->done = true;
 	if (function_of(i)->handler == LEAKS)
 		i->bytes += 4 * MB;
 	if (i->bytes > LIMIT_BYTES ||
@@ -179,21 +198,30 @@ static void on_done(struct world *w, struct node *n, void *arg)
 	}
 	if (q->answer.kind == JSL_ANSWER_TIMEOUT)
 		drain(w, i);
-	conclude(w, q);
-	next = jsl_list_pop_front(&i->ahead);
-	if (next != NULL)
-		instance_run(w, i, request_of(next));
+	if (q->answer.kind == JSL_ANSWER_ANSWERED && q->call->shape != BUFFERED)
+		stream_continue(w, q);
+	else
+		instance_finish(w, q);
 }
 
-void instance_run(struct world *w, struct instance *i, struct request *q)
+static void on_service_call(struct world *w, struct node *g, void *arg)
+{
+	struct request *q = arg;
+
+	gateway_call_as(w, g, q->call->version->function->service, false, BUFFERED, q);
+}
+
+void instance_resume(struct world *w, struct request *q)
+{
+	if (q->worker->boot == q->worker_boot)
+		after(w, MS, q->worker, on_done, q);
+}
+
+static void begin(struct world *w, struct instance *i, struct request *q)
 {
 	const struct function *f = function_of(i);
 	bool spins = f->handler == SPINS && chance(w, 25);
 
-	if (i->n_running == f->settings.concurrency) {
-		jsl_list_push_back(&i->ahead, &q->running);
-		return;
-	}
 	q->call->runs++;
 	i->version->runs[i->worker->index]++;
 	rules_run(w, i, q);
@@ -202,5 +230,19 @@ void instance_run(struct world *w, struct instance *i, struct request *q)
 	jsl_list_push_back(&i->running, &q->running);
 	q->answer.kind = spins ? JSL_ANSWER_TIMEOUT : JSL_ANSWER_ANSWERED;
 	q->answer.result.run_us = spins ? WALL_US : between(w, f->run_us / 2, f->run_us);
-	after(w, q->answer.result.run_us, i->worker, on_done, q);
+	stream_begin(w, q);
+	if (f->service != NULL)
+		after(w, MS, q->gateway, on_service_call, q);
+	after(w, f->service != NULL ? WALL_US : q->answer.result.run_us, i->worker,
+	      on_done, q);
+}
+
+void instance_run(struct world *w, struct instance *i, struct request *q)
+{
+	i->called_us = w->now_us;
+	if (i->n_running < function_of(i)->settings.concurrency)
+		begin(w, i, q);
+	else if (expect(w, !q->pooled.has_stream,
+			"W20: a call with a stream is sent ahead"))
+		jsl_list_push_back(&i->ahead, &q->running);
 }

@@ -53,6 +53,9 @@ void rules_send(struct world *w, const struct call *c, const struct node *worker
 	expect(w, !c->ended && c->request == NULL, "W5: a call is sent out of turn");
 	expect(w, !c->answered, "W5: a call is repeated after its answer");
 	expect(w, c->taken == 0 || c->repeatable, "W5: a POST is sent again");
+	expect(w, !c->was_read, "W5: a call is sent again without the start of its body");
+	expect(w, !worker->of_0_3 || c->shape < UPLOAD,
+	       "W20: a worker of 0.3 gets a stream");
 	expect(w, c->taken <= 1, "W5: a call is sent for a third run");
 	expect(w, c->gateway->view[worker->index].fit, "W2: an unfit worker gets a call");
 	expect(w, worker->has_jdk || !needs_jdk(c->version),
@@ -183,6 +186,10 @@ void rules_run(struct world *w, const struct instance *i, const struct request *
 	const struct call *c = q->call;
 
 	expect(w, c->runs <= (c->repeatable ? 2 : 1), "W5: a call runs too often");
+	expect(w,
+	       c->shape != HANDSHAKE ||
+		       i->n_streams < c->version->function->settings.max_streams,
+	       "W20: a handshake exceeds max_streams");
 	expect(w, i->version == c->version, "W4: a call runs in another version");
 	expect(w, i->revision >= c->revision || c->version->revised_softly,
 	       "W9: a call runs in an old revision");
@@ -192,13 +199,15 @@ void rules_run(struct world *w, const struct instance *i, const struct request *
 
 /* ---- instances ---- */
 
-/* True if @i may be in the reserve, because it replaces another instance or is replaced.
- */
+/* True if @i may be in the reserve, as a guest or during a replacement. */
 static bool may_be_extra(const struct world *w, const struct instance *i)
 {
-	return i->candidate != NULL || (i->replaces && !i->ready) || i->unhealthy ||
-	       (instance_is_flawed(i) && i->version->revised_softly) ||
-	       w->now_us - i->relieved_us <= LAG_US + WALL_US + MARGIN_US;
+	const struct function *f = i->version->function;
+	uint64_t last_call_us = WALL_US + (f->stream_us != 0 ? REPLACED_DRAIN_US : 0);
+
+	return f->is_service || i->candidate != NULL || (i->replaces && !i->ready) ||
+	       i->unhealthy || (instance_is_flawed(i) && i->version->revised_softly) ||
+	       w->now_us - i->relieved_us <= LAG_US + last_call_us + MARGIN_US;
 }
 
 /* A start beside a flawed instance may be a successor, or a further instance. */
@@ -210,7 +219,7 @@ static bool is_same_kind(const struct instance *a, const struct instance *b)
 
 static void check_starts_at_once(struct world *w, const struct instance *started)
 {
-	unsigned all = 0, fresh = 0, own = 0;
+	unsigned all = 0, fresh = 0, own = 0, callers = 0;
 
 	jsl_list_foreach (it, &started->worker->instances) {
 		const struct instance *i = instance_of(it);
@@ -218,10 +227,13 @@ static void check_starts_at_once(struct world *w, const struct instance *started
 		if (i->ready || i->stopping)
 			continue;
 		all++;
+		callers += i != started && i->version->function->service != NULL;
 		fresh += w->now_us - i->started_us < SLOW_START_US;
 		own += i->version->function->key == started->version->function->key &&
 		       (i == started || is_same_kind(i, started));
 	}
+	if (started->version->function->is_service)
+		all -= callers;
 	expect(w, all <= w->pool_opts.cores || (own == 1 && fresh <= w->pool_opts.cores),
 	       "W3: more starts at once than cores");
 }
@@ -230,17 +242,18 @@ static void check_limits(struct world *w, const struct instance *started)
 {
 	unsigned key = started->version->function->key;
 	uint64_t most_bytes = w->pool_opts.memory_bytes, most = w->key_instances[key];
+	bool is_extra = started->replaces || started->version->function->is_service;
 	uint64_t bytes = 0, of_key = 0;
 
 	jsl_list_foreach (it, &started->worker->instances) {
 		const struct instance *i = instance_of(it);
 
-		if (!started->replaces && may_be_extra(w, i))
+		if (!is_extra && may_be_extra(w, i))
 			continue;
 		bytes += i->measured_bytes;
 		of_key += i->version->function->key == key;
 	}
-	if (started->replaces) {
+	if (is_extra) {
 		most_bytes += w->pool_opts.reserve_bytes;
 		most = 2 * most + 1;
 	}
@@ -276,6 +289,17 @@ void rules_start(struct world *w, const struct instance *started)
 		       "W2: more instances than max_instances");
 }
 
+void rules_cut(struct world *w, const struct instance *i)
+{
+	const struct version *v = i->version;
+
+	expect(w,
+	       v->deleted != 0 || w->now_us >= i->called_us + DRAIN_US ||
+		       (v->replaced != 0 &&
+			w->now_us >= v->replaced_us + REPLACED_DRAIN_US),
+	       "W20: streams are closed before their deadline");
+}
+
 /* ---- the state ---- */
 
 static void watch_ended_candidate(struct world *w, const struct instance *i)
@@ -288,6 +312,21 @@ static void watch_ended_candidate(struct world *w, const struct instance *i)
 		       "W14: a candidate is left behind");
 }
 
+/* Only the pool knows of an eviction before the last call has ended. */
+static void watch_retirement(struct world *w, struct instance *i)
+{
+	const struct node *n = i->worker;
+
+	if (i->version->function->stream_us == 0 || n->stopped ||
+	    jsl_pool_instance_info(i->pooled).state != JSL_POOL_IS_STOPPING)
+		i->retired_us = 0;
+	else if (i->retired_us == 0)
+		i->retired_us = w->now_us;
+	else
+		expect(w, w->now_us - i->retired_us <= REPLACED_DRAIN_US + MARGIN_US,
+		       "W20: streams keep an instance from stopping");
+}
+
 static void watch_worker(struct world *w, struct node *n)
 {
 	const char *broken = jsl_pool_check(n->pool);
@@ -297,6 +336,7 @@ static void watch_worker(struct world *w, struct node *n)
 	jsl_list_foreach (it, &n->instances) {
 		const struct instance *i = instance_of(it);
 
+		watch_retirement(w, instance_of(it));
 		bytes += i->ready && !may_be_extra(w, i) ? i->bytes : 0;
 		if (i->candidate != NULL && i->candidate->ended_us != 0)
 			watch_ended_candidate(w, i);

@@ -557,6 +557,119 @@ static void instances_that_grow_are_evicted(struct world *w)
 	world_run(w, 20 * SECONDS);
 }
 
+/* ---- streams (W20) and nested calls (W8) ---- */
+
+static struct function *add_chat(struct world *w, uint32_t max_instances,
+				 uint32_t max_streams)
+{
+	struct function f = plain;
+
+	f.settings.server = true;
+	f.settings.concurrency = 4;
+	f.settings.max_instances = max_instances;
+	f.settings.max_streams = max_streams;
+	f.stream_us = 80 * SECONDS;
+	return add(w, f);
+}
+
+/* Makes @n calls, ten in each second. */
+static void call_as(struct world *w, struct function *f, unsigned n, enum shape shape)
+{
+	while (n-- > 0) {
+		gateway_call_as(w, gateway(w), f, true, shape, NULL);
+		world_run(w, 100 * MS);
+	}
+}
+
+static void expect_streams(struct world *w, const struct function *f, uint64_t after_us,
+			   unsigned n)
+{
+	world_run(w, after_us);
+	expect(w, f->streams == n, "W20: %u streams are open, not %u", f->streams, n);
+}
+
+static void streams_delay_no_page(struct world *w)
+{
+	struct function *f = add_chat(w, 8, 2048);
+
+	call_as(w, f, 100, HANDSHAKE);
+	call_as(w, f, 20, BUFFERED);
+	expect_streams(w, f, 0, 100);
+	none_slower(w, f, 100 * MS);
+	expect(w, f->newest->starts == 1, "%u starts", f->newest->starts);
+}
+
+static void a_long_upload_is_no_load(struct world *w)
+{
+	struct function *f = add_chat(w, 8, 2048);
+
+	call_as(w, f, 1, UPLOAD);
+	call_as(w, f, 900, BUFFERED);
+	all_answered(w, f);
+	expect(w, f->newest->starts == 1, "%u starts", f->newest->starts);
+}
+
+static void handshakes_fill_all_workers(struct world *w)
+{
+	struct function *f = add_chat(w, 8, 5);
+
+	call_as(w, f, 40, HANDSHAKE);
+	expect_streams(w, f, 5 * SECONDS, 40);
+	call_as(w, f, 3, HANDSHAKE);
+	call_as(w, f, 5, BUFFERED);
+	expect(w, f->ends[JSL_ANSWER_FULL] == 3, "W20: a handshake waits in vain");
+	expect(w, f->ends[JSL_ANSWER_ANSWERED] == 5, "W20: handshakes block a page");
+}
+
+static void a_handshake_passes_an_old_worker(struct world *w)
+{
+	struct function *f = add_chat(w, 8, 5), *single = add_chat(w, 1, 5);
+
+	worker_at(w, 0, 0)->of_0_3 = worker_at(w, 1, 0)->of_0_3 = true;
+	gateway_members_changed(w, gateway(w));
+	call_as(w, f, 1, HANDSHAKE);
+	call_as(w, single, 1, HANDSHAKE);
+	expect_streams(w, f, SECONDS, 1);
+	expect(w, single->ends[JSL_ANSWER_FULL] == 1, "W20: a handshake waits in vain");
+}
+
+static void a_silent_worker_loses_its_streams(struct world *w)
+{
+	struct function *f = add_chat(w, 8, 5);
+
+	call_as(w, f, 1, DOWNLOAD);
+	expect_streams(w, f, 20 * SECONDS, 1);
+	link_cut(w, gateway(w), worker_at(w, 0, 0), 60 * SECONDS);
+	expect_streams(w, f, 6 * SECONDS, 0);
+}
+
+static void so_does_a_worker_that_has_left(struct world *w)
+{
+	struct function *f = add_chat(w, 8, 5);
+
+	call_as(w, f, 1, DOWNLOAD);
+	expect_streams(w, f, SECONDS, 1);
+	link_cut(w, gateway(w), worker_at(w, 0, 0), 60 * SECONDS);
+	worker_say_goodbye(w, worker_at(w, 0, 0));
+	expect_streams(w, f, 7 * SECONDS, 0);
+}
+
+static void a_chain_of_calls_exceeds_the_limit_of_its_key(struct world *w)
+{
+	struct function settings = plain, *f = NULL;
+
+	w->key_instances[0] = 1;
+	for (int depth = 3; depth > 0; depth--) {
+		settings.service = f;
+		settings.is_service = depth > 1;
+		f = add(w, settings);
+	}
+	call_as(w, f, 200, BUFFERED);
+	all_answered(w, f);
+	none_slower(w, f, 2 * SECONDS);
+	expect(w, f->newest->starts == 1, "W8: a caller is evicted for its target");
+}
+
 #define STORY(name, ...) {#name, name, __VA_ARGS__}
 
 static const struct story {
@@ -595,6 +708,13 @@ static const struct story {
 	STORY(a_minimum_evicts_nothing, 1, 300),
 	STORY(a_used_instance_stays, 1, 300),
 	STORY(instances_that_grow_are_evicted, 1, 300),
+	STORY(streams_delay_no_page, 4, 8192),
+	STORY(a_long_upload_is_no_load, 4, 8192),
+	STORY(handshakes_fill_all_workers, 4, 8192),
+	STORY(a_handshake_passes_an_old_worker, 4, 8192),
+	STORY(a_silent_worker_loses_its_streams, 4, 8192),
+	STORY(so_does_a_worker_that_has_left, 4, 8192),
+	STORY(a_chain_of_calls_exceeds_the_limit_of_its_key, 1, 8192),
 };
 
 static bool tell(const struct story *story, bool trace)
@@ -603,7 +723,7 @@ static bool tell(const struct story *story, bool trace)
 	bool ok;
 
 	w->trace = trace;
-	w->pool_opts.memory_bytes = story->memory_mb * MB;
+	w->pool_opts.memory_bytes = w->pool_opts.reserve_bytes = story->memory_mb * MB;
 	cluster_start(w);
 	story->tell(w);
 	each_worker (n, w)

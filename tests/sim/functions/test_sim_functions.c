@@ -16,7 +16,7 @@
 #define CALLS_US (90 * SECONDS)
 
 struct totals {
-	uint64_t events, faults, starts, adoptions, repeats, hash;
+	uint64_t events, faults, starts, adoptions, repeats, streams, cuts, hash;
 	uint64_t ends[JSL_ANSWER_LOST + 1];
 };
 
@@ -26,6 +26,8 @@ static void sum_up(struct totals *t, const struct world *w)
 	t->faults += w->n_faults;
 	t->adoptions += w->adoptions;
 	t->repeats += w->repeats;
+	t->streams += w->streams;
+	t->cuts += w->cuts;
 	t->hash = t->hash * 31 + w->hash;
 	for (unsigned i = 0; i < w->n_versions; i++)
 		t->starts += w->versions[i].starts;
@@ -85,6 +87,8 @@ static bool run_seeds(uint64_t n)
 	       t.ends[JSL_ANSWER_TIMEOUT], t.ends[JSL_ANSWER_FULL],
 	       t.ends[JSL_ANSWER_GONE], t.ends[JSL_ANSWER_LOST], t.ends[0]);
 	printf("%" PRIu64 " candidates adopted\n", t.adoptions);
+	printf("%" PRIu64 " streams; %" PRIu64 " instances had to close theirs\n",
+	       t.streams, t.cuts);
 	printf("hash %016" PRIx64 "\n", t.hash);
 	return true;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "app/functions/model/placement.h"
+#include "app/store/model/features.h"
 #include "world.h"
 
 #define BACKLOG                                                                \
@@ -29,6 +30,8 @@ static const struct {
 	[JSL_POOL_OWNER_LIMIT] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NO_ROOM},
 	[JSL_POOL_QUEUE_FULL] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_BUSY},
 	[JSL_POOL_NOT_READY] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NOT_READY},
+	[JSL_POOL_NO_STREAMS] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NO_STREAMS},
+	[JSL_POOL_STREAMS_SOON] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_STREAMS_SOON},
 };
 
 #define instance_of(it) jsl_container_of(it, struct instance, link)
@@ -100,6 +103,8 @@ struct jsl_version_settings worker_settings(const struct world *w, const struct 
 		.owner = f->key,
 		.owner_instances = w->key_instances[f->key],
 		.concurrency = f->settings.concurrency,
+		.max_streams = f->settings.max_streams,
+		.needs = f->service != NULL ? JSL_FEATURE_SERVICES : 0,
 		.min_here = worker_part(w, n, v, newest ? f->settings.min_instances : 0),
 		.max_here = worker_part(w, n, v, f->settings.max_instances),
 		.idle_ms = f->settings.idle_ms,
@@ -151,7 +156,7 @@ static void on_code(struct world *w, struct node *n, void *arg)
 static void note_refusal(const struct world *w, const struct node *n, struct version *v,
 			 enum jsl_refusal refusal)
 {
-	if (refusal == 0 || refusal == JSL_REFUSAL_NOT_READY)
+	if (refusal == 0 || refusal >= JSL_REFUSAL_NOT_READY)
 		return;
 	v->refused |= refusal != JSL_REFUSAL_BUSY;
 	v->refused_us[n->index] = w->now_us;
@@ -184,6 +189,9 @@ void worker_take(struct world *w, struct request *q)
 				       .wait_ms = q->terms.queue_wait_ms,
 				       .patience_ms = q->terms.patience_ms,
 				       .ready_only = q->terms.ready_only && !n->of_0_3,
+				       .nested = q->terms.nested,
+				       .has_stream = q->call->shape >= UPLOAD,
+				       .handshake = q->call->shape == HANDSHAKE,
 				       .bytes = 1000};
 	if (n->edition == 0) { /* it has had no leader since its start (W1) */
 		reject(w, q, JSL_POOL_NO_CODE);
@@ -222,19 +230,32 @@ struct jsl_message_answer worker_probe(struct world *w, struct node *n,
 void worker_abandon(struct world *w, struct request *q)
 {
 	q->cancelled = true;
+	stream_abort(w, q);
 	if (q->pooled_now && jsl_pool_cancel(q->worker->pool, w->now_us, &q->pooled))
 		q->pooled_now = false;
 }
 
-void worker_answer(struct world *w, struct request *q)
+static void respond(struct world *w, struct request *q)
 {
-	q->pooled_now = false;
 	q->answer.cold = q->pooled.cold;
 	q->answer.queue_us = q->pooled.queue_us;
 	q->answer.start_us = q->pooled.start_us;
 	jsl_pool_fill_answer(q->worker->pool, q->pooled.number, &q->answer);
 	if (!q->cancelled)
 		request_reply(w, q);
+}
+
+void worker_answer(struct world *w, struct request *q)
+{
+	q->pooled_now = false;
+	respond(w, q);
+}
+
+void worker_send_head(struct world *w, struct request *q)
+{
+	jsl_pool_streaming(q->worker->pool, &q->pooled);
+	respond(w, q);
+	q->head = q->answer;
 }
 
 void worker_act(struct world *w, struct node *n)
@@ -257,6 +278,7 @@ void worker_act(struct world *w, struct node *n)
 			      &w->versions[a.number]);
 			break;
 		case JSL_POOL_START: instance_start(w, n, &a); break;
+		case JSL_POOL_CUT: streams_cut(w, jsl_pool_arg(a.instance)); break;
 		case JSL_POOL_STOP:
 			trace(w,
 			      "worker %" PRIu64 " stops an instance of %" PRIu64

@@ -159,6 +159,8 @@ struct world *world_new(uint64_t seed, unsigned n_workers, unsigned n_gateways)
 					      .waiting_calls = 128,
 					      .waiting_bytes = 128 * MB,
 					      .ahead = 4,
+					      .drain_us = DRAIN_US,
+					      .replaced_drain_us = REPLACED_DRAIN_US,
 					      .seed = seed};
 	each_node (n, w) {
 		n->index = (unsigned)(n - w->nodes);

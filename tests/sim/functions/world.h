@@ -27,10 +27,12 @@
 #define FUNCTIONS_MAX 12
 #define VERSIONS_MAX  128
 
-#define WALL_US	    (3 * SECONDS) /* of a call, unless its function says more */
-#define BASE_BYTES  (40 * MB)	  /* that an instance uses */
-#define LIMIT_BYTES (128 * MB)	  /* that it may use */
-#define OTHER_JDK   "25"
+#define WALL_US		  (3 * SECONDS) /* of a call, unless its function says more */
+#define DRAIN_US	  WALL_US /* for the streams of an instance that has to stop */
+#define REPLACED_DRAIN_US (8 * SECONDS)
+#define BASE_BYTES	  (40 * MB)  /* that an instance uses */
+#define LIMIT_BYTES	  (128 * MB) /* that it may use */
+#define OTHER_JDK	  "25"
 
 struct world;
 struct node;
@@ -44,12 +46,19 @@ enum handler {
 	HANDLERS
 };
 
+enum shape { BUFFERED, DOWNLOAD, UPLOAD, HANDSHAKE };
+
 struct function {
 	struct jsl_version_settings settings; /* without a number */
 	unsigned key;
 	enum handler handler;
 	uint64_t start_us, run_us;
 	uint32_t wait_ms;
+	uint64_t stream_us; /* the longest stream; 0: its clients make only buffered calls
+			     */
+	struct function
+		*service; /* each call waits for a call of it, for up to WALL_US */
+	bool is_service;
 	bool repeat;
 	bool modest; /* its load is light, so each call must find a place */
 	/* Its clients, from clients_start() on. */
@@ -57,6 +66,7 @@ struct function {
 	unsigned get_percent, leave_percent;
 	struct version *newest;
 	unsigned calls, ends[JSL_ANSWER_LOST + 1];
+	unsigned streams;    /* that are open at the gateways */
 	uint64_t slowest_us; /* of the calls that ended */
 };
 
@@ -66,6 +76,7 @@ struct version {
 	struct version *older;
 	uint64_t number, placement;
 	uint64_t created, replaced, revised, deleted;
+	uint64_t replaced_us;
 	bool revised_softly;
 	const struct rollout *rollout; /* that its last commit has named, or NULL */
 	bool refused;		       /* by a worker that passed its part on */
@@ -91,6 +102,12 @@ struct call {
 	uint64_t revision, rollout;
 	struct request *request; /* the open one */
 	bool repeatable, ended;
+	enum shape shape;
+	struct jsl_stream
+		*stream; /* stands for both directions; NULL if it is BUFFERED */
+	struct jsl_stream_writer *writer;
+	bool was_read, has_head;
+	struct request *caller; /* that waits for it, or NULL */
 	unsigned runs, losses;
 	unsigned taken;	 /* requests that a worker may have taken, and did not refuse */
 	bool answered;	 /* by a worker, with more than a refusal */
@@ -117,6 +134,8 @@ struct request {
 	struct instance *instance;
 	struct jsl_list running; /* in its instance */
 	struct jsl_message_answer answer;
+	struct jsl_message_answer head; /* if its kind is set, the answer ends a stream */
+	bool streaming, detached, done;
 };
 
 struct instance {
@@ -131,7 +150,11 @@ struct instance {
 	bool replaces; /* it has started as a candidate, or beside a flawed instance */
 	uint64_t relieved_us; /* when another may last have taken over from it, or 0 */
 	struct jsl_list running, ahead; /* of requests */
-	unsigned n_running;
+	unsigned n_running;		/* with a place */
+	unsigned n_streams;		/* that count against max_streams */
+	bool is_cut;
+	uint64_t called_us;
+	uint64_t retired_us; /* since when it is seen to take no calls, or 0 */
 };
 
 struct member {
@@ -176,7 +199,7 @@ struct node {
 	struct jsl_pool *pool;
 	struct jsl_list instances;
 	bool has_jdk, broken; /* broken: its starts fail, and it is to blame */
-	bool of_0_3;	      /* it knows neither probes nor ready_only */
+	bool of_0_3;	      /* it knows no probes, streams or ready_only */
 	bool draining, leaving, left;
 	uint64_t revisions[VERSIONS_MAX]; /* of the code that it has */
 	uint64_t failed_us[VERSIONS_MAX]; /* when a start last failed */
@@ -208,7 +231,7 @@ struct world {
 
 	bool calling, striking; /* clients call, and faults begin */
 	uint64_t struck_us; /* when a fault or a change last ended; 0: there was none */
-	unsigned n_faults, repeats;
+	unsigned n_faults, repeats, streams, cuts;
 };
 
 #define each_node(n, w)                   \
@@ -296,6 +319,8 @@ void gateway_replied(struct world *w, struct request *q);
 void gateway_failed(struct world *w, struct request *q, bool sent);
 /** Returns NULL if @g is down or does not know @f. */
 struct call *gateway_call(struct world *w, struct node *g, struct function *f, bool get);
+struct call *gateway_call_as(struct world *w, struct node *g, struct function *f,
+			     bool get, enum shape shape, struct request *caller);
 void clients_start(struct world *w, struct function *f);
 
 /* worker.c */
@@ -314,6 +339,8 @@ struct jsl_message_answer worker_probe(struct world *w, struct node *n,
 void worker_abandon(struct world *w, struct request *q);
 /** @q has left the pool: send q->answer. */
 void worker_answer(struct world *w, struct request *q);
+/** Send q->head. */
+void worker_send_head(struct world *w, struct request *q);
 /** Refuse new calls, finish the others, and exit (W9). */
 void worker_leave(struct world *w, struct node *n);
 
@@ -340,6 +367,23 @@ void instance_sicken(struct world *w, struct instance *i, uint64_t us);
 void instance_start(struct world *w, struct node *n, const struct jsl_pool_action *a);
 void instance_run(struct world *w, struct instance *i, struct request *q);
 void instance_stop(struct world *w, struct instance *i);
+/** The nested call of @q has ended. */
+void instance_resume(struct world *w, struct request *q);
+/** The running call @q ends. */
+void instance_finish(struct world *w, struct request *q);
+/** Begin a call that was sent ahead, if there is one and it has a place. */
+void instance_run_next(struct world *w, struct instance *i);
+
+/* streams.c */
+void stream_create(struct call *c);
+void stream_release(struct call *c);
+/** @q has begun to run. */
+void stream_begin(struct world *w, struct request *q);
+/** The handler of @q has done its own work, and the rest depends on the client. */
+void stream_continue(struct world *w, struct request *q);
+/** End @q soon, if it has a stream. */
+void stream_abort(struct world *w, struct request *q);
+void streams_cut(struct world *w, struct instance *i);
 
 /* rules.c: each function checks the rules that concern one event */
 void rules_send(struct world *w, const struct call *c, const struct node *worker);
@@ -349,6 +393,7 @@ void rules_loss(struct world *w, const struct request *q);
 void rules_end(struct world *w, const struct call *c, enum jsl_answer_kind kind);
 void rules_dispatch(struct world *w, const struct instance *i);
 void rules_run(struct world *w, const struct instance *i, const struct request *q);
+void rules_cut(struct world *w, const struct instance *i);
 void rules_start(struct world *w, const struct instance *i);
 /** Check the state ten times a second, from now on. */
 void rules_watch(struct world *w, struct node *n, void *arg);

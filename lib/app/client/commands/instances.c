@@ -21,6 +21,7 @@ static const struct client_table instance_table = {
 		{"MEMORY_MB", "memory_mb", CLIENT_CELL_PLAIN, 0},
 		{"RUNNING", "running", CLIENT_CELL_PLAIN, 0},
 		{"CALLS", "calls", CLIENT_CELL_PLAIN, 0},
+		{"STREAMS", "streams", CLIENT_CELL_PLAIN, 0},
 	}};
 
 /* The response with the array @field (given), or NULL after an error message. */

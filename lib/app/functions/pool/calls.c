@@ -28,6 +28,7 @@ static void enqueue(struct jsl_pool *p, struct jsl_pool_version *v,
 		sizes[n]->calls++;
 		sizes[n]->bytes += c->bytes;
 	}
+	v->nested += c->nested;
 	c->version = v;
 	jsl_list_push_back(before, &c->link);
 	pool_enlist(&p->runnable, &v->runnable);
@@ -42,6 +43,7 @@ static void dequeue(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c
 		sizes[n]->calls--;
 		sizes[n]->bytes -= c->bytes;
 	}
+	v->nested -= c->nested;
 	c->version = NULL;
 	c->queue_us = now_us - c->since_us;
 	jsl_list_remove(&c->link);
@@ -181,7 +183,7 @@ void jsl_pool_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
 	struct jsl_pool_version *v;
 	enum jsl_pool_rejection why;
 
-	c->cold = false;
+	c->cold = c->streaming = c->detached = false;
 	c->queue_us = c->start_us = 0;
 	c->version = NULL;
 	c->instance = NULL;
@@ -279,24 +281,40 @@ void jsl_pool__expire(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_versi
 }
 
 /* Without a free place, a short call waits inside an instance, which saves a wake-up. */
-static struct jsl_pool_instance *choose(const struct jsl_pool *p,
-					const struct jsl_pool_version *v)
+static bool may_go_ahead(const struct jsl_pool *p, const struct jsl_pool_instance *i,
+			 const struct jsl_pool_call *c)
 {
-	uint32_t places = v->settings.concurrency;
-	uint32_t ahead = v->short_calls == SHORT_CALLS ? p->opts.ahead : 0;
-	struct jsl_pool_instance *busy = NULL;
+	const struct jsl_pool_version *v = i->version;
+
+	if ((c->has_stream || i->streams > i->detached) && JSL_RULE(W20_AHEAD))
+		return false;
+	return v->short_calls == SHORT_CALLS && i->calls > 0 &&
+	       i->running < v->settings.concurrency + p->opts.ahead;
+}
+
+/* Any response may turn out to be a stream, so an instance at max_streams comes second.
+ */
+static struct jsl_pool_instance *choose(const struct jsl_pool *p,
+					const struct jsl_pool_version *v,
+					const struct jsl_pool_call *c)
+{
+	struct jsl_pool_instance *full = NULL, *busy = NULL;
 
 	jsl_list_foreach (it, &v->instances) {
 		struct jsl_pool_instance *i = pool_instance_of(it);
 
 		if (!jsl_pool__takes_calls(i))
 			continue;
-		if (i->running < places)
+		if (i->running >= v->settings.concurrency) {
+			if (busy == NULL && may_go_ahead(p, i, c))
+				busy = i;
+		} else if (pool_has_stream_room(i) || !JSL_RULE(W20_ROOM)) {
 			return i;
-		if (busy == NULL && i->calls > 0 && i->running < places + ahead)
-			busy = i;
+		} else if (full == NULL && !c->handshake) {
+			full = i;
+		}
 	}
-	return busy;
+	return full != NULL ? full : busy;
 }
 
 static void run(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
@@ -309,35 +327,65 @@ static void run(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
 	c->instance = i;
 	i->running++;
 	i->version->progress_us = now_us;
+	if (c->has_stream)
+		jsl_pool_streaming(p, c);
 }
 
-bool jsl_pool__next_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_action *ret)
+static bool next_rejection(struct jsl_pool *p, struct jsl_pool_action *ret)
 {
 	struct jsl_list *it = jsl_list_pop_front(&p->rejected);
+	struct jsl_pool_call *c;
 
-	if (it != NULL) {
-		struct jsl_pool_call *c = pool_call_of(it);
+	if (it == NULL)
+		return false;
+	c = pool_call_of(it);
+	*ret = (struct jsl_pool_action){.kind = JSL_POOL_REJECT,
+					.number = c->number,
+					.call = c,
+					.rejection = c->rejection};
+	return true;
+}
 
-		*ret = (struct jsl_pool_action){.kind = JSL_POOL_REJECT,
-						.number = c->number,
-						.call = c,
-						.rejection = c->rejection};
-		return true;
-	}
-	for (; (it = jsl_list_first(&p->runnable)) != NULL; jsl_list_remove(it)) {
-		struct jsl_pool_version *v =
-			jsl_container_of(it, struct jsl_pool_version, runnable);
-		struct jsl_pool_call *c = pool_head(v);
-		struct jsl_pool_instance *i;
+/* Take the action for the oldest call of @v. Returns false if it has to wait. */
+static bool next_of_version(struct jsl_pool *p, uint64_t now_us,
+			    struct jsl_pool_version *v, struct jsl_pool_action *ret)
+{
+	struct jsl_pool_call *c = pool_head(v);
+	struct jsl_pool_instance *i;
 
-		if (c == NULL || !has_code_for(v, c) || (i = choose(p, v)) == NULL)
-			continue;
+	if (c == NULL || !has_code_for(v, c))
+		return false;
+	i = choose(p, v, c);
+	if (i != NULL) {
 		run(p, now_us, c, i);
 		*ret = (struct jsl_pool_action){.kind = JSL_POOL_RUN,
 						.number = c->number,
 						.call = c,
 						.instance = i};
 		return true;
+	}
+	/* W20. It waits at its gateway, because it would block the calls behind it here.
+	 */
+	if (c->handshake && free_places(v) > 0) {
+		bool soon = jsl_pool__ensure_stream_room(p, now_us, v);
+
+		reject(p, now_us, c, soon ? JSL_POOL_STREAMS_SOON : JSL_POOL_NO_STREAMS);
+	}
+	return next_rejection(p, ret);
+}
+
+bool jsl_pool__next_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_action *ret)
+{
+	struct jsl_list *it;
+
+	if (next_rejection(p, ret))
+		return true;
+	for (; (it = jsl_list_first(&p->runnable)) != NULL; jsl_list_remove(it)) {
+		struct jsl_pool_version *v =
+			jsl_container_of(it, struct jsl_pool_version, runnable);
+
+		if (next_of_version(p, now_us, v, ret))
+			return true;
 	}
 	return false;
 }
@@ -348,32 +396,32 @@ void jsl_pool_answered(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call
 	struct jsl_pool_instance *i = c->instance;
 	struct jsl_pool_version *v = i->version;
 
-	/* The first call of an instance loads classes, and says little about the next. */
-	if (i->calls > 0)
+	/*
+	 * The first call of an instance loads classes, and a stream depends on its
+	 * client. Both say little about the next call.
+	 */
+	if (i->calls > 0 && (!c->streaming || !JSL_RULE(W20_ESTIMATE)))
 		v->run_us = (7 * v->run_us + run_us) / 8;
 	if (run_us > SHORT_US)
 		v->short_calls = 0;
 	else if (v->short_calls < SHORT_CALLS)
 		v->short_calls++;
 	i->calls++;
-	c->instance = NULL;
-	jsl_pool__release(p, now_us, i);
+	jsl_pool__release(p, now_us, c);
 }
 
 void jsl_pool_put_back(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
 {
-	struct jsl_pool_instance *i = c->instance;
-	struct jsl_pool_version *v = i->version;
+	struct jsl_pool_version *v = c->instance->version;
 	struct jsl_list *before = v->queue.next;
 
 	while (before != &v->queue && pool_call_of(before)->since_us <= c->since_us)
 		before = before->next;
 	v->short_calls = 0;
-	c->instance = NULL;
 	c->cold = false;
 	c->start_us = 0;
 	enqueue(p, v, c, before);
 	if (p->stopping)
 		reject(p, now_us, c, JSL_POOL_STOPPING);
-	jsl_pool__release(p, now_us, i);
+	jsl_pool__release(p, now_us, c);
 }

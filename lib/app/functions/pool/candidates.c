@@ -27,7 +27,7 @@ static uint32_t count_busy(uint64_t now_us, const struct jsl_pool_version *v)
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 		bool was_called = i->calls > 0 && now_us - i->used_us < POOL_GRACE_US;
 
-		busy += i->state == POOL_SERVING && (i->running > 0 || was_called);
+		busy += i->state == POOL_SERVING && (pool_is_busy(i) || was_called);
 	}
 	return busy;
 }
@@ -236,7 +236,7 @@ static void relieve(uint64_t now_us, struct jsl_pool_version *old,
 	jsl_list_foreach (it, &old->instances) {
 		struct jsl_pool_instance *i = pool_instance_of(it);
 
-		if (left > 0 && i->state == POOL_SERVING && i->calls + i->running > 0) {
+		if (left > 0 && i->state == POOL_SERVING && pool_was_called(i)) {
 			i->role = POOL_PREDECESSOR;
 			left--;
 		}

@@ -19,11 +19,12 @@ static void add_stats(struct jsl_pool_stats *s, const struct jsl_pool_version *v
 			s->starting++;
 		else if (i->state != POOL_SERVING)
 			s->ending++;
-		else if (i->running > 0)
+		else if (pool_is_busy(i))
 			s->busy++;
 		else
 			s->idle++;
 		s->running += i->running;
+		s->streams += i->streams;
 		s->memory_bytes += i->bytes;
 	}
 }
@@ -52,7 +53,7 @@ static enum jsl_pool_instance_state state_of(const struct jsl_pool_instance *i)
 		return JSL_POOL_IS_STARTING;
 	if (pool_flaw_of(i) > POOL_OUTDATED)
 		return JSL_POOL_IS_UNHEALTHY;
-	return i->running > 0 ? JSL_POOL_IS_BUSY : JSL_POOL_IS_IDLE;
+	return pool_is_busy(i) ? JSL_POOL_IS_BUSY : JSL_POOL_IS_IDLE;
 }
 
 struct jsl_pool_instance_info jsl_pool_instance_info(const struct jsl_pool_instance *i)
@@ -64,6 +65,7 @@ struct jsl_pool_instance_info jsl_pool_instance_info(const struct jsl_pool_insta
 		.revision = i->revision,
 		.outdated = i->revision < jsl_max(v->revision, v->settings.revision),
 		.running = i->running,
+		.streams = i->streams,
 		.calls = i->calls,
 		.bytes = i->bytes,
 	};
@@ -103,9 +105,12 @@ static const char *check_instance(const struct jsl_pool *p,
 		return "an instance has no code";
 	if (!jsl_list_empty(&i->victim))
 		return "an instance has stayed a victim";
-	if (i->running > 0 && i->state != POOL_SERVING && i->state != POOL_DRAINING)
+	if (pool_is_busy(i) && i->state != POOL_SERVING && i->state != POOL_DRAINING)
 		return "W9: an instance that starts or stops has a call";
-	if (i->running == 0 && i->state == POOL_DRAINING)
+	if (i->detached + i->handshakes > i->streams ||
+	    i->streams > i->running + i->detached)
+		return "W20: the streams of an instance are miscounted";
+	if (!pool_is_busy(i) && i->state == POOL_DRAINING)
 		return "a drained instance has not been stopped";
 	if (i->state == POOL_STARTING && i->revision != v->revision)
 		return "W9: an instance of an old revision starts";
@@ -113,7 +118,7 @@ static const char *check_instance(const struct jsl_pool *p,
 		return "W15: a ready successor has not taken over";
 	if ((i->role == POOL_CANDIDATE) != pool_is_candidate(v))
 		return "W14: the role of an instance does not match its version";
-	if (i->role == POOL_CANDIDATE && i->running + i->calls > 0)
+	if (i->role == POOL_CANDIDATE && pool_was_called(i))
 		return "W14: a candidate has got a call";
 	if (i->role == POOL_CANDIDATE && i->state < POOL_DRAINING &&
 	    (v->gone || v->candidacy.failure != 0))
@@ -130,6 +135,7 @@ static const char *check_version(const struct jsl_pool *p,
 				 const struct jsl_pool_version *v)
 {
 	uint32_t in_state[POOL_STATE_END] = {0}, with_flaw[POOL_FLAW_END] = {0};
+	uint32_t nested = 0;
 	struct pool_queue_size waiting = {0};
 
 	jsl_list_foreach (it, &v->instances) {
@@ -150,9 +156,11 @@ static const char *check_version(const struct jsl_pool *p,
 		if (c->version != v || c->instance != NULL)
 			return "a call is in the wrong queue";
 		waiting.calls++;
+		nested += c->nested;
 		waiting.bytes += c->bytes;
 	}
-	if (waiting.calls != v->waiting.calls || waiting.bytes != v->waiting.bytes)
+	if (waiting.calls != v->waiting.calls || waiting.bytes != v->waiting.bytes ||
+	    nested != v->nested)
 		return "the queue of a version is miscounted";
 	return NULL;
 }

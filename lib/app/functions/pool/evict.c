@@ -35,6 +35,10 @@ static void add(struct pool_usage *u, const struct jsl_pool_instance *i)
 		u->leaving++;
 		u->leaving_bytes += i->bytes;
 	}
+	if (i->state == POOL_DRAINING && pool_may_be_calling(i) && JSL_RULE(W8_HELD)) {
+		u->held++;
+		u->held_bytes += i->bytes;
+	}
 }
 
 static void count_instance(struct jsl_pool *p, const struct jsl_pool_instance *i)
@@ -44,11 +48,13 @@ static void count_instance(struct jsl_pool *p, const struct jsl_pool_instance *i
 	add(i->role == POOL_REGULAR ? &p->usage : &p->extra, i);
 	add(i->role == POOL_REGULAR ? &o->usage : &o->extra, i);
 	o->launching[i->role] += pool_is_launching(i);
+	if (i->role == POOL_GUEST)
+		add(&p->guests, i);
 }
 
 void jsl_pool__count(struct jsl_pool *p)
 {
-	p->usage = p->extra = (struct pool_usage){0};
+	p->usage = p->extra = p->guests = (struct pool_usage){0};
 	p->shares = 0;
 	jsl_list_foreach (it, &p->owners) {
 		struct pool_owner *o = pool_owner_of(it);
@@ -104,7 +110,7 @@ static bool is_intruder(const struct search *s, const struct jsl_pool_instance *
 
 static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_instance *i)
 {
-	bool was_called = i->calls + i->running > 0;
+	bool was_called = pool_was_called(i);
 	bool is_unused = !was_called && s->now_us >= i->unused_us && JSL_RULE(W8_UNUSED);
 	uint32_t staying = 0;
 
@@ -120,7 +126,7 @@ static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_inst
 		return POOL_ABANDONED;
 	if (is_unused)
 		return POOL_UNUSED;
-	if (i->running == 0)
+	if (!pool_is_busy(i))
 		return s->now_us - i->used_us >= POOL_GRACE_US ? POOL_LONG_IDLE
 							       : POOL_IDLE;
 	return staying > 1 ? POOL_ONE_OF_SEVERAL : POOL_THE_LAST;
@@ -158,6 +164,15 @@ static bool may_abort(const struct search *s, const struct jsl_pool_instance *i)
 	       JSL_RULE(W8_STARTING);
 }
 
+static bool is_eligible(const struct search *s, const struct jsl_pool_instance *i)
+{
+	if (s->claimant != NULL && pool_blocks_callers(s->claimant) &&
+	    pool_may_be_calling(i) && JSL_RULE(W8_CALLERS))
+		return false;
+	return i->state <= POOL_SERVING && i->role == POOL_REGULAR &&
+	       jsl_list_empty(&i->victim);
+}
+
 /* The least harm decides, and then the longest time without a call. */
 static struct jsl_pool_instance *find_victim(const struct search *s)
 {
@@ -173,8 +188,7 @@ static struct jsl_pool_instance *find_victim(const struct search *s)
 			struct jsl_pool_instance *i = pool_instance_of(it);
 			enum pool_harm harm;
 
-			if (i->state > POOL_SERVING || i->role != POOL_REGULAR ||
-			    !jsl_list_empty(&i->victim))
+			if (!is_eligible(s, i))
 				continue;
 			harm = i->state == POOL_STARTING ? POOL_IDLE : harm_of(s, i);
 			if (i->state == POOL_STARTING ? !may_abort(s, i)

@@ -62,6 +62,7 @@ bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_versio
 					.revision = v->revision,
 					.started_us = now_us,
 					.unused_us = UINT64_MAX,
+					.cut_us = UINT64_MAX,
 					.bytes = bytes};
 	jsl_list_init(&i->victim);
 	jsl_list_push_back(&v->instances, &i->link);
@@ -73,7 +74,7 @@ bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_versio
 
 static void stop_if_drained(struct jsl_pool *p, struct jsl_pool_instance *i)
 {
-	if (i->state != POOL_DRAINING || (i->running > 0 && JSL_RULE(W9_RUNNING)))
+	if (i->state != POOL_DRAINING || (pool_is_busy(i) && JSL_RULE(W9_RUNNING)))
 		return;
 	set_state(p, i, POOL_STOPPING);
 	pool_enlist(&p->orders, &i->action);
@@ -111,15 +112,20 @@ uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i)
 	return i->used_us + idle_us;
 }
 
-void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
+void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
 {
-	assert(i->running > 0);
-	i->running--;
+	struct jsl_pool_instance *i = c->instance;
+
+	assert(pool_is_busy(i));
+	i->running -= !c->detached;
+	if (c->streaming)
+		jsl_pool__end_stream(c);
+	c->instance = NULL;
 	i->used_us = now_us;
 	stop_if_drained(p, i);
 	if (i->version->waiting.calls > 0)
 		pool_enlist(&p->runnable, &i->version->runnable);
-	if (i->running == 0)
+	if (!pool_is_busy(i))
 		pool_plan_at(p, jsl_pool__idle_end(i));
 }
 
@@ -239,7 +245,7 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 {
 	struct jsl_pool_version *v = i->version;
 
-	assert(i->running == 0);
+	assert(!pool_is_busy(i));
 	if (!has_failed_to_start(i)) {
 		note_lifetime(i, now_us);
 	} else if (i->role == POOL_CANDIDATE) {

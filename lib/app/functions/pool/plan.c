@@ -3,8 +3,8 @@
  * The plan of a pool: which instances end, and which start (W2, W3).
  *
  * Owners take turns to start an instance, and so do the versions of one owner. An owner
- * first starts for calls that have no instance, then candidates and successors, then
- * for long queues, and then for minimums.
+ * first starts for calls that have no instance (nested calls before others), then
+ * candidates and successors, then for long queues, and then for minimums.
  */
 
 #include "app/functions/pool/pool_int.h"
@@ -13,8 +13,11 @@
 
 /* After this time a start no longer keeps other owners from their only start. */
 #define SLOW_START_US (5 * POOL_SECOND_US)
+/* The starts of one owner beyond the cores, while its other starts call services. */
+#define NESTED_STARTS 8
 
 enum need {
+	NEED_NESTED,
 	NEED_FIRST,
 	NEED_CANDIDATE,
 	NEED_SUCCESSOR,
@@ -30,11 +33,6 @@ enum attempt {
 };
 
 /* ---- ends ---- */
-
-static uint32_t most_instances(const struct jsl_pool *p, const struct jsl_pool_version *v)
-{
-	return (uint32_t)jsl_max(v->part, jsl_pool__minimum(p, v));
-}
 
 static enum jsl_pool_stop idle_reason(const struct jsl_pool_instance *i)
 {
@@ -82,11 +80,11 @@ static void shrink(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version 
 			jsl_pool__retire(p, i, why);
 		if (i->state != POOL_SERVING || i->role == POOL_CANDIDATE)
 			continue;
-		if (i->running == 0 &&
+		if (i->running == 0 && (i->detached == 0 || !JSL_RULE(W20_BUSY)) &&
 		    v->in_state[POOL_SERVING] > jsl_pool__minimum(p, v))
 			end_us = jsl_pool__idle_end(i);
 		if (end_us > now_us &&
-		    count_regular(v, POOL_SERVING) > most_instances(p, v)) {
+		    count_regular(v, POOL_SERVING) > jsl_pool__maximum(p, v)) {
 			end_us = jsl_min(end_us, surplus_end(i, now_us));
 			why = JSL_POOL_STOP_SURPLUS;
 		}
@@ -161,13 +159,13 @@ static enum need demand_of(const struct jsl_pool *p, uint64_t now_us,
 {
 	uint32_t counted =
 		(uint32_t)jsl_max(count_regular(v, POOL_STOPPING), pool_live(v));
-	bool may_grow = counted < most_instances(p, v) || !JSL_RULE(W2_POOL);
+	bool may_grow = counted < jsl_pool__maximum(p, v) || !JSL_RULE(W2_POOL);
 	bool calls_wait = v->waiting.calls > 0;
 
 	if (pool_is_candidate(v))
 		return jsl_pool__needs_candidate(p, v) ? NEED_CANDIDATE : NEED_NONE;
 	if (may_grow && pool_live(v) == 0 && (calls_wait || v->wanted > 0))
-		return NEED_FIRST;
+		return pool_blocks_callers(v) ? NEED_NESTED : NEED_FIRST;
 	if (jsl_pool__needs_successor(v) && now_us >= v->relapses.until_us)
 		return NEED_SUCCESSOR;
 	if (may_grow && pool_live(v) < v->wanted)
@@ -200,6 +198,7 @@ struct round {
 	uint64_t now_us;
 	uint32_t launching;	 /* the starts that need a core */
 	uint32_t fresh;		 /* those that are not slow yet */
+	uint32_t calling;	 /* those that may be waiting for a nested call */
 	uint64_t promised_bytes; /* to earlier owners that wait for evictions */
 	uint64_t awaited_bytes;	 /* by the first owner that waits for the reserve */
 	const struct pool_owner *awaiting;
@@ -212,22 +211,33 @@ static enum pool_role role_for(enum need need)
 	return need == NEED_SUCCESSOR ? POOL_SUCCESSOR : POOL_REGULAR;
 }
 
-static enum attempt start(struct round *r, struct jsl_pool_version *v, enum need need,
-			  uint64_t bytes)
+static enum attempt start(struct round *r, struct jsl_pool_version *v,
+			  enum pool_role role, uint64_t bytes)
 {
-	if (jsl_pool__start(r->pool, r->now_us, v, role_for(need), bytes))
+	if (jsl_pool__start(r->pool, r->now_us, v, role, bytes))
 		return STARTED;
 	pool_plan_at(r->pool, r->now_us + POOL_SECOND_US);
 	return BLOCKED;
 }
 
+/* W8. A nested call does not count on the end of an instance that may be its caller. */
+static uint32_t staying(const struct pool_usage *u, enum need need)
+{
+	return u->instances - u->leaving + (need == NEED_NESTED ? u->held : 0);
+}
+
+static uint64_t staying_bytes(const struct pool_usage *u, enum need need)
+{
+	return u->bytes - u->leaving_bytes + (need == NEED_NESTED ? u->held_bytes : 0);
+}
+
 static enum attempt find_place(struct round *r, struct jsl_pool_version *v,
 			       enum need need)
 {
-	enum pool_harm most = need == NEED_FIRST ? POOL_A_MINIMUM : POOL_UNUSED;
+	enum pool_harm most = need <= NEED_FIRST ? POOL_A_MINIMUM : POOL_UNUSED;
 	const struct pool_owner *o = v->owner;
 
-	if (o->usage.instances - o->usage.leaving < o->limit ||
+	if (staying(&o->usage, need) < o->limit ||
 	    jsl_pool__displace(r->pool, r->now_us, v, most))
 		return PREPARED;
 	v->obstacle = JSL_POOL_OWNER_LIMIT;
@@ -239,10 +249,9 @@ static bool free_memory(const struct round *r, const struct jsl_pool_version *v,
 			enum need need, uint64_t bytes)
 {
 	struct jsl_pool *p = r->pool;
-	uint64_t overflow =
-		jsl_pool__overflow(p, p->extra.bytes - p->extra.leaving_bytes);
-	uint64_t wanted = p->usage.bytes - p->usage.leaving_bytes + overflow +
-			  r->promised_bytes + bytes;
+	uint64_t overflow = jsl_pool__overflow(p, staying_bytes(&p->extra, need));
+	uint64_t wanted =
+		staying_bytes(&p->usage, need) + overflow + r->promised_bytes + bytes;
 	enum pool_harm most = overflow > 0 ? POOL_LONG_IDLE : POOL_A_MINIMUM;
 
 	if (need == NEED_MINIMUM && JSL_RULE(W8_MINIMUM))
@@ -295,7 +304,7 @@ static enum attempt try_extra(struct round *r, struct jsl_pool_version *v, enum 
 
 	v->obstacle = jsl_pool__extra_obstacle(p, v, held_bytes + bytes);
 	if (v->obstacle == 0)
-		return start(r, v, need, bytes);
+		return start(r, v, role_for(need), bytes);
 	if (await_room(r, v, bytes))
 		return BLOCKED;
 	if (need == NEED_CANDIDATE)
@@ -305,22 +314,43 @@ static enum attempt try_extra(struct round *r, struct jsl_pool_version *v, enum 
 	return BLOCKED;
 }
 
-static enum attempt try_start(struct round *r, struct jsl_pool_version *v, enum need need)
+static enum attempt try_regular(struct round *r, struct jsl_pool_version *v,
+				enum need need, uint64_t bytes)
 {
 	const struct jsl_pool *p = r->pool;
 	uint64_t used_bytes = p->usage.bytes + jsl_pool__overflow(p, p->extra.bytes);
-	uint64_t bytes = v->peak_bytes != 0 ? v->peak_bytes : v->settings.memory_bytes;
 
-	/* A version that may use more than all of the memory can still run alone. */
-	bytes = jsl_min(bytes, p->opts.memory_bytes);
-	if (role_for(need) != POOL_REGULAR)
-		return try_extra(r, v, need, bytes);
 	if (v->owner->usage.instances >= v->owner->limit && JSL_RULE(W8_KEY))
 		return find_place(r, v, need);
 	if (used_bytes + r->promised_bytes + bytes > p->opts.memory_bytes &&
 	    JSL_RULE(W8_RESERVE))
 		return find_memory(r, v, need, bytes);
-	return start(r, v, need, bytes);
+	return start(r, v, POOL_REGULAR, bytes);
+}
+
+static enum attempt try_start(struct round *r, struct jsl_pool_version *v, enum need need)
+{
+	uint64_t bytes = v->peak_bytes != 0 ? v->peak_bytes : v->settings.memory_bytes;
+	enum attempt attempt;
+
+	/* A version that may use more than all of the memory can still run alone. */
+	bytes = jsl_min(bytes, r->pool->opts.memory_bytes);
+	if (role_for(need) != POOL_REGULAR)
+		return try_extra(r, v, need, bytes);
+	attempt = try_regular(r, v, need, bytes);
+	if (attempt == BLOCKED && need == NEED_NESTED &&
+	    jsl_pool__admits_guest(r->pool, v, bytes) && JSL_RULE(W8_GUEST))
+		return start(r, v, POOL_GUEST, bytes);
+	return attempt;
+}
+
+/* W3. A start that waits for a nested call uses no core meanwhile. */
+static bool has_core_of_caller(const struct round *r, const struct pool_owner *o)
+{
+	uint32_t cores = r->pool->opts.cores;
+	uint32_t own = o->launching[POOL_REGULAR] + o->launching[POOL_GUEST];
+
+	return r->launching - r->calling < cores && own < cores + NESTED_STARTS;
 }
 
 /*
@@ -331,6 +361,8 @@ static bool has_core(const struct round *r, const struct pool_owner *o, enum nee
 {
 	uint32_t cores = r->pool->opts.cores;
 
+	if (need == NEED_NESTED && has_core_of_caller(r, o) && JSL_RULE(W3_NESTED))
+		return true;
 	return r->launching < cores || !JSL_RULE(W3_CORES) ||
 	       (o->launching[role_for(need)] == 0 && r->fresh < cores);
 }
@@ -338,7 +370,7 @@ static bool has_core(const struct round *r, const struct pool_owner *o, enum nee
 /* Returns true if @o has started an instance. */
 static bool take_turn(struct round *r, struct pool_owner *o)
 {
-	for (enum need need = NEED_FIRST; need < NEED_NONE; need++) {
+	for (enum need need = NEED_NESTED; need < NEED_NONE; need++) {
 		if (!has_core(r, o, need))
 			continue;
 		jsl_list_foreach (it, &o->versions) {
@@ -370,6 +402,7 @@ static void count_starts(struct round *r)
 			uint64_t slow_us = i->started_us + SLOW_START_US;
 
 			r->launching += pool_is_launching(i);
+			r->calling += pool_is_launching(i) && pool_may_be_calling(i);
 			if (!pool_is_launching(i) || slow_us <= r->now_us)
 				continue;
 			r->fresh++;
@@ -419,6 +452,8 @@ void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
 			v->obstacle = JSL_POOL_BUSY;
 		if (pool_is_candidate(v))
 			jsl_pool__review_candidate(p, now_us, v);
+		jsl_pool__review_guests(p, now_us, v);
+		jsl_pool__review_streams(p, now_us, v);
 		jsl_pool__review_wanted(p, now_us, v);
 		jsl_pool__expire(p, now_us, v);
 		jsl_pool__find_chore(p, now_us, v);

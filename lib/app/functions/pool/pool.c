@@ -68,13 +68,26 @@ void jsl_pool_stop(struct jsl_pool *p, uint64_t now_us)
 
 bool jsl_pool_awaits_end(const struct jsl_pool *p)
 {
-	jsl_map_foreach (it, &p->versions)
-		if (pool_version_of(it)->in_state[POOL_STOPPING] > 0)
-			return true;
+	jsl_map_foreach (node, &p->versions) {
+		jsl_list_foreach (it, &pool_version_of(node)->instances) {
+			const struct jsl_pool_instance *i = pool_instance_of(it);
+
+			if (i->state >= POOL_DRAINING &&
+			    i->running + i->detached == i->streams)
+				return true;
+		}
+	}
 	return false;
 }
 
 /* ---- actions ---- */
+
+static enum jsl_pool_action_kind order_for(const struct jsl_pool_instance *i)
+{
+	if (!i->begun)
+		return JSL_POOL_START;
+	return i->state == POOL_STOPPING ? JSL_POOL_STOP : JSL_POOL_CUT;
+}
 
 static bool next_order(struct jsl_pool *p, struct jsl_pool_action *ret)
 {
@@ -84,10 +97,11 @@ static bool next_order(struct jsl_pool *p, struct jsl_pool_action *ret)
 	if (it == NULL)
 		return false;
 	i = jsl_container_of(it, struct jsl_pool_instance, action);
-	*ret = (struct jsl_pool_action){.kind = i->begun ? JSL_POOL_STOP : JSL_POOL_START,
+	*ret = (struct jsl_pool_action){.kind = order_for(i),
 					.number = i->version->settings.number,
 					.instance = i,
-					.stop = i->stop};
+					.stop = i->stop,
+					.cut = i->cut};
 	if (!i->begun && i->state == POOL_STOPPING)
 		jsl_list_push_front(&p->orders, it);
 	i->begun = true;

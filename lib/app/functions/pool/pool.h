@@ -4,7 +4,7 @@
 
 /*
  * The instances of one worker, and the calls that wait for them (W2, W3, W8, W9, W14,
- * W15). This is a core: it has no I/O and no clock.
+ * W15, W20). This is a core: it has no I/O and no clock.
  *
  * The caller reports an event, and then takes actions from jsl_pool_next() until there is
  * none. It may report further events between two actions. At jsl_pool_deadline() it calls
@@ -34,6 +34,9 @@ struct jsl_pool_opts {
 	/* Calls beyond its concurrency that an instance gets while its calls are short.
 	 */
 	uint32_t ahead;
+	/* W20: the time that streams get at an instance that has to stop. */
+	uint64_t drain_us;
+	uint64_t replaced_drain_us; /* if it is replaced, and delays no other instance */
 	uint64_t seed;
 };
 
@@ -43,15 +46,17 @@ enum jsl_pool_rejection {
 	JSL_POOL_START_FAILED, /* the version does not start: FAILED */
 	JSL_POOL_GONE,	       /* the version is deleted: GONE */
 	/* The others are REFUSED, and the call goes elsewhere. */
-	JSL_POOL_STOPPING,    /* the worker stops */
-	JSL_POOL_UNABLE,      /* the worker cannot start this version */
-	JSL_POOL_NO_CODE,     /* the code has not come */
-	JSL_POOL_NO_PART,     /* no instance, and the part is 0 */
-	JSL_POOL_BUSY,	      /* its patience has ended, and all instances are busy */
-	JSL_POOL_NO_MEMORY,   /* W8 */
-	JSL_POOL_OWNER_LIMIT, /* the key's `instances` */
-	JSL_POOL_QUEUE_FULL,  /* too many calls or bytes wait */
-	JSL_POOL_NOT_READY,   /* the call is ready_only, and no instance is healthy */
+	JSL_POOL_STOPPING,     /* the worker stops */
+	JSL_POOL_UNABLE,       /* the worker cannot start this version */
+	JSL_POOL_NO_CODE,      /* the code has not come */
+	JSL_POOL_NO_PART,      /* no instance, and the part is 0 */
+	JSL_POOL_BUSY,	       /* its patience has ended, and all instances are busy */
+	JSL_POOL_NO_MEMORY,    /* W8 */
+	JSL_POOL_OWNER_LIMIT,  /* the key's `instances` */
+	JSL_POOL_QUEUE_FULL,   /* too many calls or bytes wait */
+	JSL_POOL_NOT_READY,    /* the call is ready_only, and no instance is healthy */
+	JSL_POOL_NO_STREAMS,   /* a handshake meets max_streams at all instances */
+	JSL_POOL_STREAMS_SOON, /* likewise, but an instance will be able to take it */
 };
 
 /** The caller embeds this in its own object, and keeps it until the call has ended. */
@@ -63,6 +68,9 @@ struct jsl_pool_call {
 	uint64_t bytes;
 	uint32_t patience_ms; /* then it is refused, unless a place is coming; 0: never */
 	bool ready_only;      /* it waits for no start (W2) */
+	bool nested;	      /* an instance waits for its answer (W8) */
+	bool has_stream;      /* its request has one (W20) */
+	bool handshake;	      /* of a WebSocket; it has a stream */
 
 	/* Set by the pool, for RUN and REJECT. */
 	bool cold;	   /* it has waited for the start of its instance */
@@ -74,6 +82,7 @@ struct jsl_pool_call {
 	struct jsl_pool_version *version;
 	struct jsl_pool_instance *instance;
 	uint64_t since_us;
+	bool streaming, detached;
 	enum jsl_pool_rejection rejection;
 };
 
@@ -92,12 +101,22 @@ enum jsl_pool_stop {
 	JSL_POOL_STOP_END,
 };
 
+/** Why the pool closes streams (W20). */
+enum jsl_pool_cut {
+	JSL_POOL_CUT_DRAIN =
+		1,	       /* drain_us has passed, and the instance stops for .stop */
+	JSL_POOL_CUT_REPLACED, /* likewise for replaced_drain_us */
+	JSL_POOL_CUT_WITHDRAWN, /* the version is deleted, or its owner has lost `hosting`
+				 */
+};
+
 enum jsl_pool_action_kind {
 	JSL_POOL_RUN,	 /* give .call to .instance; then jsl_pool_answered() */
 	JSL_POOL_REJECT, /* .call has ended, for .rejection */
 	JSL_POOL_FETCH,	 /* get the code; then jsl_pool_loaded() or jsl_pool_remove() */
 	JSL_POOL_START,	 /* start .instance; then jsl_pool_ready() or jsl_pool_ended() */
 	JSL_POOL_STOP,	 /* end .instance, which has no calls; then jsl_pool_ended() */
+	JSL_POOL_CUT, /* close the streams of .instance, and its later ones, for .cut */
 	JSL_POOL_FORGET, /* the version is dropped: drop its code and its fetch */
 	JSL_POOL_REPORT, /* send jsl_pool_report() of this candidate to the leader */
 };
@@ -109,6 +128,7 @@ struct jsl_pool_action {
 	struct jsl_pool_instance *instance;
 	enum jsl_pool_rejection rejection;
 	enum jsl_pool_stop stop;
+	enum jsl_pool_cut cut;
 };
 
 /** Of one version, for the answers. */
@@ -132,9 +152,10 @@ enum jsl_pool_instance_state {
 struct jsl_pool_instance_info {
 	enum jsl_pool_instance_state state;
 	uint64_t revision;
-	bool outdated; /* its version has a newer revision */
-	uint32_t running;
-	uint64_t calls; /* that have ended */
+	bool outdated;	  /* its version has a newer revision */
+	uint32_t running; /* calls that have a place */
+	uint32_t streams; /* calls with a stream, with or without a place */
+	uint64_t calls;	  /* that have ended */
 	uint64_t bytes;
 };
 
@@ -171,7 +192,7 @@ struct jsl_pool_report {
 
 struct jsl_pool_stats {
 	uint32_t starting, busy, idle, ending; /* instances */
-	uint32_t running, waiting;	       /* calls */
+	uint32_t running, waiting, streams;    /* calls */
 	uint64_t memory_bytes;		       /* used, or reserved for starts */
 };
 
@@ -256,6 +277,14 @@ void jsl_pool_answered(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call
 void jsl_pool_put_back(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);
 struct jsl_pool_room jsl_pool_room(const struct jsl_pool *p, uint64_t number);
 
+/* ---- streams (W20) ---- */
+
+/** The response of the running call @c is a stream. jsl_pool_answered() follows its end.
+ */
+void jsl_pool_streaming(struct jsl_pool *p, struct jsl_pool_call *c);
+/** The running call @c has a stream, and no longer needs its place. */
+void jsl_pool_detach(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);
+
 /* ---- readiness (W2, W16) ---- */
 
 /** Set the members of @answer that describe the instances of the version @number. */
@@ -301,7 +330,7 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 void jsl_pool_set_cores_full(struct jsl_pool *p, bool full);
 /** Refuse new and waiting calls, and stop each instance after its calls (W9). */
 void jsl_pool_stop(struct jsl_pool *p, uint64_t now_us);
-/** True while an instance has got its STOP and has not ended. */
+/** True while an instance has got its STOP, or needs only the end of its streams. */
 bool jsl_pool_awaits_end(const struct jsl_pool *p);
 /** Of all versions if @number is 0. */
 struct jsl_pool_stats jsl_pool_stats(const struct jsl_pool *p, uint64_t number);

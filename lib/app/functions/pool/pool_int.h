@@ -12,10 +12,11 @@
  * An instance starts before the one that it replaces stops: as a candidate before a
  * commit (candidates.c), or as a successor (successors.c). While both run, one of them is
  * an extra instance, which counts against the reserve instead of the usual limits
- * (reserve.c).
+ * (reserve.c). So is an instance that only its own callers keep out (guests.c).
  */
 
 #include "app/functions/pool/pool.h"
+#include "app/store/model/features.h"
 #include "base/map.h"
 
 #define POOL_SECOND_US UINT64_C(1000000)
@@ -31,6 +32,7 @@ enum pool_role {
 	POOL_CANDIDATE,
 	POOL_SUCCESSOR,	  /* until it is ready */
 	POOL_PREDECESSOR, /* another instance has taken over from it */
+	POOL_GUEST, /* it serves nested calls, and does not fit beside their callers */
 	POOL_ROLE_END,
 };
 
@@ -59,6 +61,8 @@ struct pool_usage {
 	uint32_t instances;
 	uint32_t leaving; /* those that drain or stop */
 	uint64_t bytes, leaving_bytes;
+	uint32_t held; /* those that leave, but may be waiting for a nested call */
+	uint64_t held_bytes;
 };
 
 struct pool_queue_size {
@@ -99,12 +103,20 @@ struct jsl_pool_instance {
 	bool launched; /* it is ready, but may still have to survive until ready_us */
 	bool replaced; /* its version was current, and is no longer */
 	bool unhealthy, degraded;
-	uint32_t running;
-	uint64_t calls; /* that have ended */
+	uint32_t running; /* calls that have a place */
+	uint64_t calls;	  /* that have ended */
 	uint64_t revision;
 	uint64_t started_us, ready_us, used_us;
 	uint64_t unused_us; /* without any call it is POOL_UNUSED from then on */
 	uint64_t bytes, peak_bytes;
+
+	/* W20: its calls with a stream, and their deadline (UINT64_MAX: none). */
+	uint32_t streams;
+	uint32_t detached;   /* those that have no place */
+	uint32_t handshakes; /* those that still have a place, and will be detached */
+	uint64_t cut_us;
+	enum jsl_pool_cut cut;
+	bool is_cut;
 
 	/* W3: its CPU time at a moment since which it has had calls (0: it has none). */
 	uint64_t cpu_us, cpu_sampled_us;
@@ -146,6 +158,7 @@ struct jsl_pool_version {
 	uint32_t with_flaw[POOL_FLAW_END]; /* of those that serve */
 	struct jsl_list queue;		   /* the oldest first */
 	struct pool_queue_size waiting;
+	uint32_t nested; /* of the waiting calls */
 	uint64_t used_us;
 
 	struct pool_candidacy candidacy;
@@ -156,7 +169,8 @@ struct jsl_pool_version {
 	uint32_t part;
 	uint64_t part_us, lowered_us;
 
-	/* W2: the instances that probes have asked for, until they start or this time. */
+	/* W2: the instances that probes or streams need, until they start or this time.
+	 */
 	uint32_t wanted;
 	uint64_t wanted_until_us;
 
@@ -188,12 +202,13 @@ struct jsl_pool {
 
 	/* Valid during a plan. */
 	struct pool_usage usage, extra; /* of regular and of extra instances */
+	struct pool_usage guests;	/* a part of `extra` */
 	uint64_t shares;		/* of the owners with instances or calls */
 
 	/* The sources of actions. */
 	struct jsl_list rejected; /* calls */
 	struct jsl_list runnable; /* versions that may have a call and a place for it */
-	struct jsl_list orders;	  /* instances to start or to stop */
+	struct jsl_list orders;	  /* instances to start, to cut or to stop */
 	struct jsl_list chores;	  /* versions that may need a FETCH or a FORGET */
 	struct jsl_list reports;  /* candidates that need a REPORT */
 };
@@ -248,6 +263,34 @@ static inline bool pool_is_launching(const struct jsl_pool_instance *i)
 	return i->state == POOL_STARTING && !i->launched;
 }
 
+static inline bool pool_is_busy(const struct jsl_pool_instance *i)
+{
+	return i->running + i->detached > 0;
+}
+
+static inline bool pool_was_called(const struct jsl_pool_instance *i)
+{
+	return i->calls > 0 || pool_is_busy(i);
+}
+
+/** True if @i may be waiting for the answer to a nested call. */
+static inline bool pool_may_be_calling(const struct jsl_pool_instance *i)
+{
+	return (i->version->settings.needs & JSL_FEATURE_SERVICES) != 0 &&
+	       (pool_is_busy(i) || i->state == POOL_STARTING);
+}
+
+/** True if nested calls wait for the first instance of @v. */
+static inline bool pool_blocks_callers(const struct jsl_pool_version *v)
+{
+	return v->nested > 0 && pool_live(v) == 0;
+}
+
+static inline bool pool_has_stream_room(const struct jsl_pool_instance *i)
+{
+	return i->detached + i->handshakes < i->version->settings.max_streams;
+}
+
 /** The oldest waiting call, or NULL. */
 static inline struct jsl_pool_call *pool_head(const struct jsl_pool_version *v)
 {
@@ -259,6 +302,7 @@ struct jsl_pool_version *jsl_pool__find(const struct jsl_pool *p, uint64_t numbe
 /** Finds or adds a version. Returns NULL without memory. */
 struct jsl_pool_version *jsl_pool__version(struct jsl_pool *p, uint64_t number);
 uint32_t jsl_pool__minimum(const struct jsl_pool *p, const struct jsl_pool_version *v);
+uint32_t jsl_pool__maximum(const struct jsl_pool *p, const struct jsl_pool_version *v);
 /** True if the loaded code is as new as the settings and the next call demand. */
 bool jsl_pool__has_code(const struct jsl_pool_version *v);
 void jsl_pool__set_part(struct jsl_pool_version *v, uint64_t now_us, uint32_t part);
@@ -296,8 +340,8 @@ void jsl_pool__retire(struct jsl_pool *p, struct jsl_pool_instance *i,
 		      enum jsl_pool_stop why);
 void jsl_pool__retire_all(struct jsl_pool *p, struct jsl_pool_version *v,
 			  enum jsl_pool_stop why);
-/** A call has left @i. */
-void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
+/** @c leaves its instance. */
+void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);
 /** When @i ends if it gets no further call. */
 uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i);
 
@@ -305,8 +349,34 @@ uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i);
 /** The ready candidates of @rollout, which the worker adopts when it learns of the
  * commit. */
 uint32_t jsl_pool__adoptable(const struct jsl_pool *p, uint64_t rollout);
+/** Start instances until @v has @wanted. Returns what has prevented that so far, or 0. */
+enum jsl_refusal jsl_pool__want(struct jsl_pool *p, uint64_t now_us,
+				struct jsl_pool_version *v, uint32_t wanted);
 /** Drop the request of a probe for @v if it is met or has expired. */
 void jsl_pool__review_wanted(struct jsl_pool *p, uint64_t now_us,
+			     struct jsl_pool_version *v);
+
+/* streams.c */
+/** The streams of @c have ended. */
+void jsl_pool__end_stream(struct jsl_pool_call *c);
+/** Returns true if an instance of @v has room for a stream, or if one will start. */
+bool jsl_pool__ensure_stream_room(struct jsl_pool *p, uint64_t now_us,
+				  struct jsl_pool_version *v);
+/** Set the deadlines of streams when @v gets the settings @s. */
+void jsl_pool__describe_streams(const struct jsl_pool *p, uint64_t now_us,
+				struct jsl_pool_version *v,
+				const struct jsl_version_settings *s);
+/** At the end of a plan: note the CUTs of @v that are due, and plan for the others. */
+void jsl_pool__review_streams(struct jsl_pool *p, uint64_t now_us,
+			      struct jsl_pool_version *v);
+
+/* guests.c. Both work on the usage of a plan. */
+/** True if @v may start a guest that reserves @bytes. */
+bool jsl_pool__admits_guest(const struct jsl_pool *p, const struct jsl_pool_version *v,
+			    uint64_t bytes);
+/** Make the guests of @v regular instances if they fit, or else stop them when it is
+ * time. */
+void jsl_pool__review_guests(struct jsl_pool *p, uint64_t now_us,
 			     struct jsl_pool_version *v);
 
 /* successors.c */
@@ -332,6 +402,10 @@ void jsl_pool__review_candidate(struct jsl_pool *p, uint64_t now_us,
 bool jsl_pool__has_extra(const struct jsl_pool_version *v);
 /** The part of @extra_bytes that does not fit into the reserve. */
 uint64_t jsl_pool__overflow(const struct jsl_pool *p, uint64_t extra_bytes);
+/** The memory of all instances, as it counts against the sum of memory and reserve. */
+uint64_t jsl_pool__total_bytes(const struct jsl_pool *p);
+/** The limit of @o for regular and extra instances together. */
+uint64_t jsl_pool__extended_limit(const struct pool_owner *o);
 /** What prevents an extra instance of @v with @bytes, or 0. */
 enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
 						 const struct jsl_pool_version *v,

@@ -50,11 +50,23 @@ static enum jsl_refusal obstacle_of(uint64_t now_us, const struct jsl_pool_versi
 	return 0;
 }
 
+enum jsl_refusal jsl_pool__want(struct jsl_pool *p, uint64_t now_us,
+				struct jsl_pool_version *v, uint32_t wanted)
+{
+	enum jsl_refusal refusal = obstacle_of(now_us, v);
+
+	if (refusal != JSL_REFUSAL_UNABLE) {
+		v->wanted = (uint32_t)jsl_max(v->wanted, wanted);
+		v->wanted_until_us = now_us + POOL_GRACE_US;
+		pool_plan_at(p, 0);
+	}
+	return refusal;
+}
+
 static enum jsl_refusal want(struct jsl_pool *p, uint64_t now_us,
 			     const struct jsl_message_probe *probe)
 {
 	struct jsl_pool_version *v;
-	enum jsl_refusal refusal;
 
 	if (p->stopping || jsl_pool_is_candidate(probe->number))
 		return JSL_REFUSAL_UNABLE;
@@ -66,13 +78,7 @@ static enum jsl_refusal want(struct jsl_pool *p, uint64_t now_us,
 		jsl_pool__set_part(v, now_us, probe->part);
 	if (pool_live(v) >= probe->wanted)
 		return 0;
-	refusal = obstacle_of(now_us, v);
-	if (refusal != JSL_REFUSAL_UNABLE) {
-		v->wanted = (uint32_t)jsl_max(v->wanted, probe->wanted);
-		v->wanted_until_us = now_us + POOL_GRACE_US;
-		pool_plan_at(p, 0);
-	}
-	return refusal;
+	return jsl_pool__want(p, now_us, v, probe->wanted);
 }
 
 struct jsl_message_answer jsl_pool_probe(struct jsl_pool *p, uint64_t now_us,
@@ -90,6 +96,15 @@ struct jsl_message_answer jsl_pool_probe(struct jsl_pool *p, uint64_t now_us,
 	return answer;
 }
 
+static bool expects_reconnects(const struct jsl_pool_version *v)
+{
+	jsl_list_foreach (it, &v->instances) {
+		if (pool_instance_of(it)->streams > 0)
+			return v->settings.current;
+	}
+	return false;
+}
+
 /* An unhealthy instance is left out, because its successor would seldom become ready. */
 uint32_t jsl_pool_in_use(const struct jsl_pool *p, uint64_t now_us, uint64_t number)
 {
@@ -97,7 +112,7 @@ uint32_t jsl_pool_in_use(const struct jsl_pool *p, uint64_t now_us, uint64_t num
 
 	if (v == NULL || v->gone || pool_is_candidate(v))
 		return 0;
-	if (jsl_pool__minimum(p, v) == 0 &&
+	if (jsl_pool__minimum(p, v) == 0 && !expects_reconnects(v) &&
 	    now_us >= v->used_us + (v->settings.current ? IN_USE_US : POOL_LAG_US))
 		return 0;
 	return v->in_state[POOL_SERVING] - v->with_flaw[POOL_UNHEALTHY];

@@ -45,6 +45,17 @@ static uint64_t staying_bytes(const struct jsl_pool *p)
 	return jsl_min(p->usage.bytes - p->usage.leaving_bytes, p->opts.memory_bytes);
 }
 
+uint64_t jsl_pool__total_bytes(const struct jsl_pool *p)
+{
+	return staying_bytes(p) + p->usage.leaving_bytes + p->extra.bytes;
+}
+
+/* One change may replace each instance of the owner, and add a version. */
+uint64_t jsl_pool__extended_limit(const struct pool_owner *o)
+{
+	return 2 * (uint64_t)o->limit + 1;
+}
+
 enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
 						 const struct jsl_pool_version *v,
 						 uint64_t bytes)
@@ -53,16 +64,14 @@ enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
 	uint64_t most_instances = o->limit, most_bytes = p->opts.memory_bytes;
 
 	if (!jsl_pool__has_extra(v)) {
-		/* One change may replace each instance of the owner, and add a version.
-		 */
-		most_instances = 2 * most_instances + 1;
+		most_instances = jsl_pool__extended_limit(o);
 		/* Starts that hang must leave room for other owners. */
 		most_bytes += p->opts.reserve_bytes / (is_launching_extra(o) ? 2 : 1);
 	}
 	if (o->usage.instances + o->extra.instances >= most_instances &&
 	    JSL_RULE(W14_KEY))
 		return JSL_POOL_OWNER_LIMIT;
-	bytes += staying_bytes(p) + p->usage.leaving_bytes + p->extra.bytes;
+	bytes += jsl_pool__total_bytes(p);
 	return bytes > most_bytes && JSL_RULE(W14_RESERVE) ? JSL_POOL_NO_MEMORY : 0;
 }
 

@@ -79,7 +79,7 @@ void jsl_pool__take_over(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_in
 	struct jsl_pool_instance *old = find_worst(i->version);
 
 	i->role = POOL_REGULAR;
-	if (old == NULL || old->calls == 0)
+	if (old == NULL || old->calls + old->streams == 0)
 		i->unused_us = now_us;
 	if (old == NULL)
 		return;

@@ -120,6 +120,11 @@ uint32_t jsl_pool__minimum(const struct jsl_pool *p, const struct jsl_pool_versi
 	return v->gone || p->stopping || pool_is_candidate(v) ? 0 : v->settings.min_here;
 }
 
+uint32_t jsl_pool__maximum(const struct jsl_pool *p, const struct jsl_pool_version *v)
+{
+	return (uint32_t)jsl_max(v->part, jsl_pool__minimum(p, v));
+}
+
 bool jsl_pool__has_code(const struct jsl_pool_version *v)
 {
 	const struct jsl_pool_call *head = pool_head(v);
@@ -176,6 +181,7 @@ int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
 	if (s->max_here != v->settings.max_here &&
 	    (s->max_here > v->part || v->waiting.calls == 0))
 		jsl_pool__set_part(v, now_us, s->max_here);
+	jsl_pool__describe_streams(p, now_us, v, s);
 	v->settings = *s;
 	v->gone = false;
 	pool_enlist(&p->runnable, &v->runnable);

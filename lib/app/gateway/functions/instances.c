@@ -120,6 +120,7 @@ static json_t *instance_json(uint64_t worker, const Functions__Instance *i)
 	jsl_json_set(&o, "memory_mb", jsl_json_integer(i->memory_bytes >> 20));
 	jsl_json_set(&o, "running", jsl_json_integer(i->running));
 	jsl_json_set(&o, "calls", jsl_json_integer(i->calls));
+	jsl_json_set(&o, "streams", jsl_json_integer(i->streams));
 	return o;
 }
 

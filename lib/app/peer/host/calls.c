@@ -2,13 +2,16 @@
 /*
  * The way of a call through the host: request, pool, instance, reply. A warm call
  * allocates its own state and its reply, and borrows all else from the request (W11).
- * Each call gets one reply, unless its sender has given up.
+ * Each call gets one reply, unless its sender has given up. The reply of a
+ * streamed response is its head, and the streams pass between the node and the runner.
  */
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <jsl/err.h>
+#include <jsl/stream.h>
 
 #include "app/peer/host/host_int.h"
 #include "base/clock.h"
@@ -20,8 +23,10 @@ struct host_call {
 	struct jsl_map_node node; /* by the id of the request */
 	struct jsl_pool_call pooled;
 	struct jsl_blob *request;
-	struct jsl_call call; /* borrows from the request */
+	struct jsl_call
+		call; /* borrows from the request, but has a reference to its stream */
 	bool cancelled;
+	bool has_head; /* then `call` has only its request_id */
 };
 
 #define call_of(c) jsl_container_of(c, struct host_call, pooled)
@@ -57,11 +62,18 @@ static const struct {
 				 "too many calls wait at the worker"},
 	[JSL_POOL_NOT_READY] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NOT_READY,
 				"the worker has no healthy instance"},
+	[JSL_POOL_NO_STREAMS] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_NO_STREAMS,
+				 "all instances have reached max_streams, and no further "
+				 "one can start: raise --max-streams or --max-instances"},
+	[JSL_POOL_STREAMS_SOON] = {JSL_ANSWER_REFUSED, JSL_REFUSAL_STREAMS_SOON,
+				   "no instance below max_streams was free within "
+				   "queue_wait_ms: raise --max-streams"},
 };
 
 static void free_call(struct host *h, struct host_call *c)
 {
 	jsl_map_remove(&h->calls, &c->node);
+	jsl_stream_unref(c->call.stream);
 	jsl_blob_unref(c->request);
 	free(c);
 }
@@ -86,12 +98,14 @@ static void reply(struct host *h, uint64_t id, const struct jsl_message_answer *
 
 	h->answers[answer->kind]++;
 	(void)jsl_message_answer_encode(answer, &data);
-	(void)jsl_node_reply(h->node, id, data);
+	(void)jsl_node_reply_stream(h->node, id, data,
+				    data != NULL ? answer->result.stream : NULL);
 	jsl_blob_unref(data);
 }
 
-/* Completes @answer, sends it, and frees @c. */
-static void finish(struct host *h, struct host_call *c, struct jsl_message_answer *answer)
+/* Completes @answer, and sends it. */
+static void respond(struct host *h, const struct host_call *c,
+		    struct jsl_message_answer *answer)
 {
 	answer->cold = c->pooled.cold;
 	answer->queue_us = c->pooled.queue_us;
@@ -101,6 +115,11 @@ static void finish(struct host *h, struct host_call *c, struct jsl_message_answe
 		h->answers[answer->kind]++;
 	else
 		reply(h, c->node.key.lo, answer);
+}
+
+static void finish(struct host *h, struct host_call *c, struct jsl_message_answer *answer)
+{
+	respond(h, c, answer);
 	free_call(h, c);
 }
 
@@ -128,12 +147,17 @@ static struct host_call *add_call(struct host *h, const struct jsl_node_request 
 					   .wait_ms = m->terms.queue_wait_ms,
 					   .patience_ms = m->terms.patience_ms,
 					   .ready_only = m->terms.ready_only,
+					   .nested = m->terms.nested,
+					   .has_stream = request->stream != NULL,
 					   .bytes = jsl_blob_len(request->data)}};
 	if (jsl_map_put(&h->calls, jsl_key_u64(request->id), &c->node) < 0) {
 		free(c);
 		return NULL;
 	}
 	c->request = jsl_blob_ref(request->data);
+	c->call.stream = jsl_stream_ref(request->stream);
+	c->pooled.handshake =
+		c->pooled.has_stream && (m->call.flags & JSL_CALL_WEBSOCKET) != 0;
 	return c;
 }
 
@@ -196,7 +220,7 @@ void host__call(struct host *h, const struct jsl_node_request *request)
 	host__act(h, now_us);
 }
 
-/* W6. A call that runs goes on. */
+/* W6. A call that runs goes on, unless it has a stream, which the node ends. */
 static void abandon(struct host *h, uint64_t now_us, struct host_call *c)
 {
 	c->cancelled = true;
@@ -217,13 +241,18 @@ void host_cancel(struct host *h, uint64_t id)
 	host__act(h, now_us);
 }
 
+static struct jsl_message_answer answer_for(enum jsl_pool_rejection why)
+{
+	return (struct jsl_message_answer){.kind = rejections[why].kind,
+					   .refusal = rejections[why].refusal,
+					   .result.message = rejections[why].message};
+}
+
 void host__reject(struct host *h, const struct jsl_pool_action *a)
 {
 	const struct host_version *v = host__version(h, a->number);
-	struct jsl_message_answer answer = {.kind = rejections[a->rejection].kind,
-					    .refusal = rejections[a->rejection].refusal};
+	struct jsl_message_answer answer = answer_for(a->rejection);
 
-	answer.result.message = rejections[a->rejection].message;
 	if (a->rejection == JSL_POOL_START_FAILED) {
 		answer.result.status = v->status;
 		answer.result.detail = v->detail;
@@ -249,19 +278,32 @@ static void conclude(struct host_instance *i, uint64_t now_us, struct host_call 
 	if (result->status != JSL_STATUS_OK) {
 		answer.kind = result->status == JSL_STATUS_TIME_LIMIT ? JSL_ANSWER_TIMEOUT
 								      : JSL_ANSWER_FAILED;
-		host__log_failure(i, c->call.request_id, result);
+		if (result->status != JSL_STATUS_CANCELLED || !c->pooled.has_stream)
+			host__log_failure(i, c->call.request_id, result);
 	}
 	jsl_pool_answered(i->host->pool, now_us, &c->pooled, result->run_us);
 	finish(i->host, c, &answer);
+}
+
+/* For a call that its instance has not taken. */
+static void refuse_late(struct host *h, uint64_t now_us, struct host_call *c,
+			struct jsl_message_answer answer)
+{
+	jsl_pool_answered(h->pool, now_us, &c->pooled, 0);
+	finish(h, c, &answer);
 }
 
 void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a)
 {
 	struct host_instance *i = jsl_pool_arg(a->instance);
 	struct host_call *c = call_of(a->call);
-	int r = jsl_instance_call(i->jvm, &c->call, c);
+	int r;
 
-	if (r == -ESHUTDOWN || r == -EAGAIN) {
+	c->call.stream_idle_ms = i->version->settings.stream_idle_ms;
+	r = jsl_instance_call(i->jvm, &c->call, c);
+	if (r == -EAGAIN && c->pooled.handshake) {
+		refuse_late(h, now_us, c, answer_for(JSL_POOL_STREAMS_SOON));
+	} else if (r == -ESHUTDOWN || r == -EAGAIN) {
 		jsl_pool_draining(h->pool, now_us, a->instance);
 		put_back(h, now_us, c);
 	} else if (r == -ENOMEM) {
@@ -270,8 +312,7 @@ void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a)
 			.refusal = JSL_REFUSAL_UNABLE,
 			.result.message = "the worker is out of memory"};
 
-		jsl_pool_answered(h->pool, now_us, &c->pooled, 0);
-		finish(h, c, &answer);
+		refuse_late(h, now_us, c, answer);
 	} else if (r < 0) {
 		struct jsl_call_result result = {.status = JSL_STATUS_INTERNAL,
 						 .message = jsl_strerror(r)};
@@ -280,14 +321,82 @@ void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a)
 	}
 }
 
+void host__detached(void *instance, void *tag)
+{
+	const struct host_instance *i = instance;
+	struct host_call *c = tag;
+	uint64_t now_us = jsl_now_us();
+
+	jsl_pool_detach(i->host->pool, now_us, &c->pooled);
+	host__act(i->host, now_us);
+}
+
+/* The call cannot run again, and thousands of streams must not each keep a body. */
+static void drop_request(struct host_call *c)
+{
+	const char *id = c->call.request_id;
+	struct jsl_blob *copy = jsl_blob_new(id, strlen(id) + 1);
+
+	jsl_stream_unref(c->call.stream);
+	jsl_blob_unref(c->request);
+	c->request = copy;
+	c->call = (struct jsl_call){.request_id =
+					    copy != NULL ? jsl_blob_data(copy) : NULL};
+}
+
+/* If no reply takes the stream, it loses its last reference, which cancels the call. */
+void host__head(void *instance, void *tag, const struct jsl_call_result *head)
+{
+	struct jsl_message_answer answer = {.kind = JSL_ANSWER_ANSWERED, .result = *head};
+	const struct host_instance *i = instance;
+	struct host_call *c = tag;
+
+	c->has_head = true;
+	jsl_pool_streaming(i->host->pool, &c->pooled);
+	respond(i->host, c, &answer);
+	drop_request(c);
+	host__act(i->host, jsl_now_us());
+}
+
+static enum host_stream_end stream_end_of(const struct host_instance *i,
+					  enum jsl_status status)
+{
+	switch (status) {
+	case JSL_STATUS_OK: return HOST_STREAM_COMPLETE;
+	case JSL_STATUS_CANCELLED:
+		return i->is_cut ? HOST_STREAM_CUT : HOST_STREAM_CANCELLED;
+	case JSL_STATUS_TIME_LIMIT: return HOST_STREAM_TIMEOUT;
+	default: return HOST_STREAM_FAILED;
+	}
+}
+
+/* A client that disconnects is no failure, and host__cut() logs for all streams at once.
+ */
+static void conclude_stream(struct host_instance *i, uint64_t now_us, struct host_call *c,
+			    const struct jsl_call_result *result)
+{
+	enum host_stream_end end = stream_end_of(i, result->status);
+
+	i->host->stream_ends[end]++;
+	if (end == HOST_STREAM_TIMEOUT || end == HOST_STREAM_FAILED)
+		host__log_event(i, FUNCTIONS__STREAM__FAILED, c->call.request_id,
+				"the stream was aborted: ", result->message,
+				result->detail);
+	jsl_pool_answered(i->host->pool, now_us, &c->pooled, result->run_us);
+	free_call(i->host, c);
+}
+
 void host__answered(void *instance, void *tag, const struct jsl_call_result *result)
 {
 	struct host_instance *i = instance;
+	struct host_call *c = tag;
 	uint64_t now_us = jsl_now_us();
 
-	if (result->started)
-		conclude(i, now_us, tag, result);
+	if (c->has_head)
+		conclude_stream(i, now_us, c, result);
+	else if (result->started)
+		conclude(i, now_us, c, result);
 	else
-		put_back(i->host, now_us, tag);
+		put_back(i->host, now_us, c);
 	host__act(i->host, now_us);
 }

@@ -143,7 +143,8 @@ static bool hand_over_all(struct host *h, uint64_t now_us)
 }
 
 /*
- * The node counts a request until its reply has been written. Shutdown hooks may outlast
+ * The node counts a request until its reply has been written, and may still hold
+ * the end of a stream whose instance has ended. Shutdown hooks may outlast
  * drain-ms, because the runner ends them after shutdown_ms.
  */
 static bool has_finished(const struct host *h, uint64_t now_us)
@@ -153,7 +154,8 @@ static bool has_finished(const struct host *h, uint64_t now_us)
 	if (now_us >= h->phase_end_us)
 		return !jsl_pool_awaits_end(h->pool);
 	jsl_node_stats(h->node, &stats);
-	return stats.requests_served == 0 && jsl_list_empty(&h->instances);
+	return stats.requests_served == 0 && jsl_node_streams(h->node) == 0 &&
+	       jsl_list_empty(&h->instances);
 }
 
 uint64_t host__drain(struct host *h, uint64_t now_us)

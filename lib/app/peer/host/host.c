@@ -55,6 +55,7 @@ void host__act(struct host *h, uint64_t now_us)
 		case JSL_POOL_REJECT: host__reject(h, &a); break;
 		case JSL_POOL_START: host__start(h, now_us, &a); break;
 		case JSL_POOL_STOP: host__stop(&a); break;
+		case JSL_POOL_CUT: host__cut(&a); break;
 		case JSL_POOL_FORGET: host__forget(h, a.number); break;
 		case JSL_POOL_REPORT: host__report(h, host__version(h, a.number)); break;
 		case JSL_POOL_FETCH:
@@ -98,7 +99,7 @@ static void sample(struct host *h, uint64_t now_us)
 	host__measure(h, now_us);
 	host__report_output(h);
 	sample_cores(h, now_us, stats.waiting > 0);
-	if (stats.starting + stats.running + stats.waiting > 0)
+	if (stats.starting + stats.running + stats.waiting + stats.streams > 0)
 		h->active_us = now_us;
 	if (now_us - h->active_us < ACTIVE_US)
 		h->sample_us = now_us + ACTIVE_SAMPLE_US;
@@ -208,6 +209,8 @@ static void make_cores(struct host *h)
 	pool.memory_bytes = h->memory_bytes;
 	pool.reserve_bytes = reserve_mb != 0 ? reserve_mb << 20 : h->memory_bytes;
 	pool.alone_bytes = host_instance_bytes_max(h->owner->daemon->conf);
+	pool.drain_us = h->owner->daemon->conf->queue.drain_ms * 1000;
+	pool.replaced_drain_us = h->owner->daemon->conf->functions.stream_drain_ms * 1000;
 	evutil_secure_rng_get_bytes(&pool.seed, sizeof(pool.seed));
 	h->pool = jsl_pool_new(&pool);
 	h->records = jsl_records_new(CLOSED_RECORDS);

@@ -27,6 +27,16 @@ struct event;
 /* Beyond enum jsl_pool_stop: the ends of instances that the pool has not ordered. */
 enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_ENDS };
 
+/** How a streamed response has ended. */
+enum host_stream_end {
+	HOST_STREAM_COMPLETE,
+	HOST_STREAM_CANCELLED, /* by its client or its gateway */
+	HOST_STREAM_CUT,       /* by the pool */
+	HOST_STREAM_TIMEOUT,
+	HOST_STREAM_FAILED,
+	HOST_STREAM_ENDS
+};
+
 struct host_version {
 	struct jsl_map_node node; /* by its number */
 	struct jsl_record *record;
@@ -53,7 +63,7 @@ struct host_instance {
 	struct jsl_function_log *log; /* NULL: its lines go to `held` */
 	struct jsl_logs_tail held;
 	uint64_t id, started_us;
-	bool ready, health_path_fails;
+	bool ready, health_path_fails, is_cut;
 	struct transcript transcript; /* while it is a candidate */
 	enum jsl_pool_stop
 		stop; /* JSL_POOL_STOP_DRAINED unless the pool has another reason */
@@ -108,6 +118,7 @@ struct host {
 	uint64_t ticks_us;
 
 	uint64_t starts, ends[HOST_ENDS], answers[JSL_ANSWER_LOST];
+	uint64_t stream_ends[HOST_STREAM_ENDS];
 };
 
 /** NULL if the code of the version is not here. */
@@ -132,7 +143,9 @@ void host__call(struct host *h, const struct jsl_node_request *request);
 struct jsl_blob *host__probe(struct host *h, const struct jsl_blob *request);
 void host__run(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__reject(struct host *h, const struct jsl_pool_action *a);
-/** The on_answer of an instance. */
+/** The on_detach, on_head and on_answer of an instance. */
+void host__detached(void *instance, void *tag);
+void host__head(void *instance, void *tag, const struct jsl_call_result *head);
 void host__answered(void *instance, void *tag, const struct jsl_call_result *result);
 void host__free_calls(struct host *h);
 
@@ -162,6 +175,7 @@ void host__free_handovers(struct host *h);
 
 /* instances.c */
 void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
+void host__cut(const struct jsl_pool_action *a);
 void host__stop(const struct jsl_pool_action *a);
 /** The pool has moved the instances of the candidate @from to @to. */
 void host__move_instances(struct host *h, const struct host_version *from,

@@ -66,6 +66,7 @@ static Functions__Instance describe(const struct host_instance *i, uint64_t now_
 	m.memory_bytes = info.bytes;
 	m.running = info.running;
 	m.calls = info.calls;
+	JSL_STORE_SET(&m, streams, info.streams);
 	return m;
 }
 

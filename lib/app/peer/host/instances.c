@@ -183,6 +183,41 @@ static void on_draining(void *arg)
 	host__act(i->host, now_us);
 }
 
+static void explain_cut(const struct host *h, const struct jsl_pool_action *a, char *text,
+			size_t size)
+{
+	const struct jsl_conf *conf = h->owner->daemon->conf;
+
+	if (a->cut == JSL_POOL_CUT_DRAIN)
+		snprintf(text, size, "%s, and queue.drain-ms (%" PRIu64 ") has passed",
+			 stop_texts[a->stop], conf->queue.drain_ms);
+	else if (a->cut == JSL_POOL_CUT_REPLACED)
+		snprintf(text, size,
+			 "%s, and functions.stream-drain-ms (%" PRIu64 ") has passed",
+			 stop_texts[a->stop], conf->functions.stream_drain_ms);
+	else if (jsl_catalog_get(h->catalog, a->number) == NULL)
+		snprintf(text, size, "%s", stop_texts[JSL_POOL_STOP_DELETED]);
+	else
+		snprintf(text, size, "its API key no longer has hosting");
+}
+
+/* One line stands for all streams, of which there can be thousands. */
+void host__cut(const struct jsl_pool_action *a)
+{
+	struct host_instance *i = jsl_pool_arg(a->instance);
+	uint32_t streams = jsl_pool_instance_info(a->instance).streams;
+	char prefix[64], why[192];
+
+	snprintf(prefix, sizeof(prefix),
+		 "the instance closes %" PRIu32 " open stream%s: ", streams,
+		 streams == 1 ? "" : "s");
+	explain_cut(i->host, a, why, sizeof(why));
+	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL, prefix, why, NULL);
+	i->is_cut = true;
+	jsl_instance_abort_streams(i->jvm,
+				   "the instance is stopping: see the function's log");
+}
+
 void host__stop(const struct jsl_pool_action *a)
 {
 	struct host_instance *i = jsl_pool_arg(a->instance);
@@ -227,11 +262,14 @@ static int launch(struct host_instance *i)
 	spec->stack_mb = v->settings.stack_mb;
 	opts.spec = spec;
 	opts.concurrency = v->settings.concurrency;
+	opts.max_streams = v->settings.max_streams;
 	opts.start_ms = v->settings.start_ms;
 	opts.owner = v->settings.owner;
 	opts.share = v->settings.owner_share;
 	opts.arg = i;
 	opts.on_ready = on_ready;
+	opts.on_detach = host__detached;
+	opts.on_head = host__head;
 	opts.on_answer = host__answered;
 	opts.on_draining = on_draining;
 	opts.on_log = on_log;

@@ -35,6 +35,23 @@ static void put_counters(const struct host *h, struct evbuffer *out)
 			     answers, h->answers, JSL_COUNT(answers));
 }
 
+static void put_streams(const struct host *h, struct evbuffer *out, uint32_t open)
+{
+	static const char *const ends[HOST_STREAM_ENDS] = {
+		[HOST_STREAM_COMPLETE] = "complete",
+		[HOST_STREAM_CANCELLED] = "cancelled",
+		[HOST_STREAM_CUT] = "stopped",
+		[HOST_STREAM_TIMEOUT] = "timeout",
+		[HOST_STREAM_FAILED] = "failed",
+	};
+
+	jsl_metrics_gauge(out, "instance_streams", "Calls that have an open stream",
+			  open);
+	jsl_metrics_counters(out, "instance_stream_ends_total",
+			     "Ended streamed responses and WebSockets, by reason",
+			     "reason", ends, h->stream_ends, JSL_COUNT(ends));
+}
+
 static void put_logs(const struct host *h, struct evbuffer *out)
 {
 	struct jsl_logs_stats s = jsl_logs_stats(h->logs);
@@ -65,6 +82,7 @@ void host_metrics(const struct host *h, struct evbuffer *out)
 			  s.memory_bytes);
 	jsl_metrics_gauge(out, "instance_memory_limit_bytes",
 			  "Memory that all instances may use", h->memory_bytes);
+	put_streams(h, out, s.streams);
 	put_logs(h, out);
 	put_counters(h, out);
 }
