@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <jsl/stream.h>
+
 #include "../lib/suite.h"
 #include "app/gateway/cluster/fanout.h"
 #include "app/gateway/invoke/invoker.h"
@@ -19,6 +21,7 @@ struct sent {
 	void (*done)(void *arg, const struct jsl_node_reply *reply);
 	void *arg;
 	uint64_t timeout_ms;
+	const struct jsl_stream *stream;
 };
 
 static struct {
@@ -42,22 +45,33 @@ static size_t infos(void *arg, struct jsl_node_info *ret, size_t max)
 		ret[i] = (struct jsl_node_info){
 			.id = i + 1,
 			.slots = 2,
-			.features = i < t.n_workers ? JSL_FEATURE_HANDLERS : 0};
+			.features = i < t.n_workers
+					    ? JSL_FEATURE_HANDLERS | JSL_FEATURE_STREAMS
+					    : 0};
 	return t.n_workers + 1;
+}
+
+static int request_stream(void *arg, uint64_t to, struct jsl_blob *data,
+			  struct jsl_stream *stream, uint64_t timeout_ms,
+			  void (*done)(void *arg, const struct jsl_node_reply *reply),
+			  void *done_arg, uint64_t *ret_id)
+{
+	(void)arg;
+	ck_assert(timeout_ms > 0 || stream != NULL);
+	ck_assert(to <= t.n_workers && t.n_sent < REQUESTS);
+	if (t.refuse != 0)
+		return t.refuse;
+	t.sent[t.n_sent] =
+		(struct sent){to, jsl_blob_ref(data), done, done_arg, timeout_ms, stream};
+	*ret_id = ++t.n_sent;
+	return 0;
 }
 
 static int request(void *arg, uint64_t to, struct jsl_blob *data, uint64_t timeout_ms,
 		   void (*done)(void *arg, const struct jsl_node_reply *reply),
 		   void *done_arg, uint64_t *ret_id)
 {
-	(void)arg;
-	ck_assert(timeout_ms > 0 && to <= t.n_workers && t.n_sent < REQUESTS);
-	if (t.refuse != 0)
-		return t.refuse;
-	t.sent[t.n_sent] =
-		(struct sent){to, jsl_blob_ref(data), done, done_arg, timeout_ms};
-	*ret_id = ++t.n_sent;
-	return 0;
+	return request_stream(arg, to, data, NULL, timeout_ms, done, done_arg, ret_id);
 }
 
 static void cancel_request(void *arg, uint64_t id)
@@ -68,8 +82,10 @@ static void cancel_request(void *arg, uint64_t id)
 	t.sent[id - 1].data = NULL;
 }
 
-static const struct jsl_gateway_cluster cluster = {
-	.infos = infos, .request = request, .cancel_request = cancel_request};
+static const struct jsl_gateway_cluster cluster = {.infos = infos,
+						   .request = request,
+						   .request_stream = request_stream,
+						   .cancel_request = cancel_request};
 
 static void begin(size_t n_workers)
 {
@@ -106,9 +122,8 @@ static void on_end(void *arg, const struct jsl_invocation_end *end)
 		 result->body.len > 0 ? (const char *)result->body.data : "");
 }
 
-static struct jsl_invocation *call_within(const char *method, uint32_t wait_ms)
+static struct jsl_invocation *start(struct jsl_call c, uint32_t wait_ms)
 {
-	struct jsl_call c = {.method = method, .target = "/", .request_id = "r1"};
 	Store__Endpoint e = STORE__ENDPOINT__INIT;
 	Store__Limits limits = STORE__LIMITS__INIT;
 	struct jsl_invocation *invocation;
@@ -124,6 +139,13 @@ static struct jsl_invocation *call_within(const char *method, uint32_t wait_ms)
 			 0);
 	ck_assert_uint_eq(t.ends, ends);
 	return invocation;
+}
+
+static struct jsl_invocation *call_within(const char *method, uint32_t wait_ms)
+{
+	return start(
+		(struct jsl_call){.method = method, .target = "/", .request_id = "r1"},
+		wait_ms);
 }
 
 static struct jsl_invocation *call(const char *method)
@@ -314,6 +336,76 @@ START_TEST(a_cancelled_call_gets_no_callback)
 }
 END_TEST
 
+/* ---- streams ---- */
+
+/* Only the invoker keeps a reference to the stream of the request. */
+static struct jsl_invocation *call_with_stream(uint32_t flags,
+					       struct jsl_stream_writer **ret_writer)
+{
+	struct jsl_call c = {.method = "GET", .target = "/", .flags = flags};
+	struct jsl_invocation *invocation;
+
+	ck_assert_int_eq(jsl_stream_new(&c.stream, ret_writer, t.base), 0);
+	invocation = start(c, 0);
+	ck_assert_ptr_eq(t.sent[0].stream, c.stream);
+	jsl_stream_unref(c.stream);
+	return invocation;
+}
+
+START_TEST(w21_an_upload_has_no_timeout_and_is_never_repeated)
+{
+	struct jsl_stream_writer *client;
+
+	begin(2);
+	call_with_stream(0, &client);
+	refuse(0, JSL_REFUSAL_UNABLE);
+	ck_assert(t.sent[1].stream == t.sent[0].stream && t.sent[1].timeout_ms == 0);
+	reply(1, (struct jsl_node_reply){.err = -ECONNRESET, .sent = true});
+	await_end(JSL_ANSWER_LOST);
+	ck_assert(!t.end.repeated);
+	ck_assert_int_eq(jsl_stream_room(client), -EPIPE);
+	jsl_stream_close(client, 0);
+	finish(1);
+}
+END_TEST
+
+/* The request stays open, as it does in a node. */
+static void upgrade(unsigned i)
+{
+	struct jsl_message_answer a = {.kind = JSL_ANSWER_ANSWERED, .result.code = 101};
+	struct jsl_node_reply r = {.sent = true};
+	struct jsl_stream_writer *server;
+
+	ck_assert_int_eq(jsl_message_answer_encode(&a, &r.data), 0);
+	ck_assert_int_eq(jsl_stream_new(&r.stream, &server, t.base), 0);
+	t.sent[i].done(t.sent[i].arg, &r);
+	ck_assert_ptr_eq(t.end.answer.result.stream, r.stream);
+	jsl_stream_close(server, 0);
+	jsl_stream_unref(r.stream);
+	jsl_blob_unref(r.data);
+}
+
+START_TEST(w21_a_handshake_is_repeated_and_its_last_bytes_are_not_recalled)
+{
+	struct jsl_invocation *invocation;
+	struct jsl_stream_writer *client;
+	unsigned i;
+
+	begin(2);
+	invocation = call_with_stream(JSL_CALL_WEBSOCKET, &client);
+	reply(0, (struct jsl_node_reply){.err = -ECONNRESET, .sent = true});
+	i = await_call();
+	upgrade(i);
+	ck_assert(t.end.repeated && t.sent[i].timeout_ms > 0);
+	ck_assert_int_eq(jsl_stream_room(client), -EPIPE);
+	jsl_invoker_cancel(invocation);
+	ck_assert(is_open(i, JSL_MESSAGE_CALL));
+	cancel_request(NULL, i + 1);
+	jsl_stream_close(client, 0);
+	finish(1);
+}
+END_TEST
+
 /* ---- fan-out ---- */
 
 static void on_each(void *arg, uint64_t worker, struct jsl_blob *data)
@@ -394,7 +486,9 @@ START_TEST(a_call_times_out_a_minute_after_its_limits)
 }
 END_TEST
 
-SUITE_MAIN("invoker", a_refused_call_goes_elsewhere_with_a_larger_part,
+SUITE_MAIN("invoker", w21_an_upload_has_no_timeout_and_is_never_repeated,
+	   w21_a_handshake_is_repeated_and_its_last_bytes_are_not_recalled,
+	   a_refused_call_goes_elsewhere_with_a_larger_part,
 	   only_get_and_head_run_again_after_a_loss,
 	   a_post_that_was_not_delivered_is_sent_again,
 	   a_get_is_not_repeated_while_its_worker_lives,

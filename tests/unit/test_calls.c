@@ -85,6 +85,55 @@ START_TEST(removes_only_the_domain_of_a_cookie)
 }
 END_TEST
 
+START_TEST(passes_only_harmless_links_and_challenges_on_the_gateways_host)
+{
+	static const struct {
+		const char *name, *value;
+		bool passes;
+	} rows[] = {
+		{"Link", "<?page=2>; rel=next", true},
+		{"link", "</a?rel=x>; REL=\"prev first\" , </b>; rel=last", true},
+		{"Link", "</barrel=1>; rel=\"https://example.org/order\"", true},
+		{"Link", "</keys>; rel=preload; as=fetch", false},
+		{"Link", "</a>; rel=next, </b>;Rel = prefetch", false},
+		{"Link", "</a>; rel=\"alternate\tstylesheet\"", false},
+		{"Link", "</a>; rel=\"next, preload\"", false},
+		{"Link", "</a>; rel=\"a:\\\" preload\"", false},
+		{"Link", "</a>; rel*=UTF-8''preload", false},
+		{"Link", "</a>; rel=\"next", false},
+		{"WWW-Authenticate", "Bearer", true},
+		{"WWW-Authenticate", "bearer realm=\"a, \\\"b\\\"\", error=c", true},
+		{"WWW-Authenticate", "Basic realm=\"Bearer\"", false},
+		{"WWW-Authenticate", "Bearer realm=a, Basic realm=b", false},
+		{"WWW-Authenticate", "Bearer realm=\"a\",Negotiate", false},
+		{"WWW-Authenticate", "Bearer realm=\"a\\", false},
+		{"WWW-Authenticate", "Bearers", false},
+	};
+
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
+		char text[100];
+		const char *end =
+			stpcpy(stpcpy(text, rows[i].name) + 1, rows[i].value) + 1;
+		struct jsl_bytes pair = {text, (size_t)(end - text)};
+
+		ck_assert_str_ne(lines(pair, JSL_HEADERS_OWN_HOST), "");
+		ck_assert_ptr_nonnull(lines(pair, 0));
+		ck_assert_msg((out.len > 0) == rows[i].passes, "%s", rows[i].value);
+		ck_assert_uint_eq(out.n_dropped, !rows[i].passes);
+	}
+}
+END_TEST
+
+START_TEST(removes_the_headers_that_connection_names)
+{
+	ck_assert_str_eq(lines(PAIRS("X-A\0a\0Connection\0close, x-a\0Connection\0X-B\0"
+				     "X-B\0b\0X-C\0c\0Date\0d\0"),
+			       0),
+			 "X-C: c\r\n");
+	ck_assert_uint_eq(out.n_dropped, 0);
+}
+END_TEST
+
 /* ---- logs ---- */
 
 #define LINES 3
@@ -327,6 +376,8 @@ END_TEST
 SUITE_MAIN("calls", refuses_headers_that_would_split_an_answer,
 	   has_room_for_the_most_headers, takes_only_a_number_for_a_length,
 	   removes_only_the_domain_of_a_cookie,
+	   passes_only_harmless_links_and_challenges_on_the_gateways_host,
+	   removes_the_headers_that_connection_names,
 	   gives_each_line_once_in_the_order_of_its_worker,
 	   passes_all_older_lines_after_the_newest,
 	   ends_a_page_where_a_worker_has_ended_its_own, refuses_what_is_no_cursor,

@@ -21,7 +21,9 @@
 #include "app/gateway/history/history.h"
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/hosts.h"
+#include "app/gateway/invoke/dropped_headers.h"
 #include "app/gateway/invoke/invoker.h"
+#include "app/gateway/invoke/streams.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/routes.h"
 #include "app/gateway/web/page.h"
@@ -53,6 +55,7 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->applications = conf->functions.applications;
 	opts->classpath = conf->runner.classpath;
 	opts->body_max = (uint64_t)conf->gateway.body_kb << 10;
+	opts->max_body_mb = conf->functions.max_body_mb;
 	opts->file_max = (uint64_t)conf->jobs.file_mb << 20;
 	opts->queue_wait_ms = conf->gateway.queue_wait_ms;
 	opts->leaderless_ms = conf->functions.leaderless_ms;
@@ -191,14 +194,16 @@ static bool init_history(struct jsl_gateway *g, bool samples)
 
 static bool init_calls(struct jsl_gateway *g)
 {
+	struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
 	uint8_t seed[16];
 
 	if (RAND_bytes(seed, sizeof(seed)) != 1 ||
 	    RAND_bytes(g->id_key, sizeof(g->id_key)) != 1)
 		return false;
-	jsl_counts_init(&g->counts, jsl_store_client_catalog(g->store_client), g->history,
-			seed);
-	return true;
+	jsl_counts_init(&g->counts, catalog, g->history, seed);
+	jsl_streams_init(g);
+	g->dropped_headers = jsl_dropped_headers_new(catalog);
+	return g->dropped_headers != NULL;
 }
 
 static bool init_page(struct jsl_gateway *g, const struct jsl_gateway_opts *opts)
@@ -285,6 +290,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->ceiling = jsl_limits_of_runner(&opts->limits, opts->stack_mb);
 	g->applications = opts->applications;
 	g->body_max = opts->body_max;
+	g->max_body_mb = opts->max_body_mb;
 	g->file_max = opts->file_max;
 	g->net = net_of(g);
 	g->jars = file_names(&opts->classpath);
@@ -319,6 +325,8 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	jsl_page_free(g->page);
 	jsl_sampler_free(g->sampler);
 	jsl_invoker_free(g->invoker);
+	jsl_dropped_headers_free(g->dropped_headers);
+	jsl_streams_deinit(g);
 	jsl_counts_deinit(&g->counts);
 	jsl_history_free(g->history);
 	free(g->functions_domain);

@@ -37,7 +37,8 @@ struct jsl_gateway_opts {
 	struct jsl_conf_list classpath; /* copied; for GET /about */
 	struct jsl_application_conf applications;
 	uint64_t body_max;
-	uint64_t file_max; /* bytes of a stored file */
+	uint32_t max_body_mb; /* the most that a function can allow */
+	uint64_t file_max;    /* bytes of a stored file */
 	uint64_t queue_wait_ms;
 	uint64_t leaderless_ms; /* functions are served for this long without a leader */
 	uint64_t request_ms;
@@ -59,6 +60,7 @@ struct jsl_gateway_opts {
 	{                                            \
 		.limits = JSL_LIMITS_INIT,           \
 		.body_max = 4u << 20,                \
+		.max_body_mb = 10240,                \
 		.file_max = 256u << 20,              \
 		.queue_wait_ms = 60000,              \
 		.leaderless_ms = 86400000,           \

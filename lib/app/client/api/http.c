@@ -87,12 +87,26 @@ static int on_progress(void *arg, curl_off_t to_get, curl_off_t got, curl_off_t 
 	return client_now_s() - t->heard_s > limit_s(t->req);
 }
 
+static bool has_header(CURL *curl, const char *name)
+{
+	struct curl_header *h;
+
+	return curl_easy_header(curl, name, 0, CURLH_HEADER, -1, &h) == CURLHE_OK;
+}
+
+static bool is_from_handler(CURL *curl)
+{
+	return has_header(curl, "JSL-Request-Id") && !has_header(curl, "JSL-Error");
+}
+
 static bool is_for_sink(const struct transfer *t)
 {
 	const char *wanted = t->req->sink_type;
 	char *type = NULL;
 
 	curl_easy_getinfo(t->curl, CURLINFO_CONTENT_TYPE, &type);
+	if (t->req->is_call && is_from_handler(t->curl))
+		return true;
 	if (t->req->sink == NULL || status_of(t) != 200)
 		return false;
 	return wanted == NULL ||
@@ -338,13 +352,6 @@ static bool is_busy(CURL *curl)
 	return false;
 }
 
-static bool has_header(CURL *curl, const char *name)
-{
-	struct curl_header *h;
-
-	return curl_easy_header(curl, name, 0, CURLH_HEADER, -1, &h) == CURLHE_OK;
-}
-
 static void note_for_retry(CURL *curl, struct client_reply *reply)
 {
 	curl_off_t after_s = 0;
@@ -363,6 +370,7 @@ static void explain(const struct transfer *t, CURLcode code, const char *text)
 
 	reply->refused = code == CURLE_COULDNT_CONNECT;
 	reply->is_final = t->read_err != 0;
+	reply->is_cut = is_for_sink(t);
 	if (t->too_large)
 		set_error(reply, "the answer is too large", "");
 	else if (t->read_err != 0)
@@ -399,8 +407,7 @@ int client_fetch(const struct client *c, const struct client_request *req,
 	note_for_retry(curl, ret_reply);
 	if (code == CURLE_OK) {
 		curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &ret_reply->status);
-		ret_reply->is_own = has_header(curl, "JSL-Request-Id") &&
-				    !has_header(curl, "JSL-Error");
+		ret_reply->is_own = is_from_handler(curl);
 		return 0;
 	}
 	explain(&t, code, text);

@@ -49,6 +49,7 @@ struct client_request {
 	size_t n_headers;
 	client_sink_fn sink;   /* gets the body of a 200; NULL: it goes into the reply */
 	const char *sink_type; /* if not NULL, only a body of this Content-Type */
+	bool is_call; /* the sink also gets the other statuses that a handler sets */
 	void *arg;
 	bool stream;	    /* CLIENT_SILENCE_S applies instead of CLIENT_TIMEOUT_S */
 	unsigned timeout_s; /* if not 0, it replaces that limit */
@@ -65,6 +66,7 @@ struct client_reply {
 	bool is_final; /* a local file has failed, so a retry would not help */
 	bool busy;     /* a 429 that ends when other requests of the key have ended */
 	bool is_own;   /* a handler has set the status */
+	bool is_cut;   /* the body for the sink has begun, and is incomplete */
 	long retry_after_s; /* 0: the answer names no time */
 	char error[CLIENT_ERROR_MAX];
 };

@@ -69,26 +69,43 @@ static int print_failed_call(const struct client *c, const struct client_reply *
 	return code;
 }
 
+static int print_piece(void *arg, const char *data, size_t len)
+{
+	struct client_out *out = arg;
+
+	client_out_write(out, data, len);
+	return fflush(out->file) != 0 || ferror(out->file);
+}
+
 int client_call(const struct client *c, const struct client_line *line)
 {
 	client_autoreply struct client_reply reply = {0};
 	jsl_autofree char *path = client_path("/functions/", line->words[1], "");
 	jsl_autofree char *input = NULL;
+	struct client_out out;
 	struct client_request req = {.path = path,
 				     .content_type = "application/octet-stream",
+				     .sink = print_piece,
+				     .is_call = true,
+				     .arg = &out,
 				     .timeout_s = CLIENT_RUN_TIMEOUT_S};
-	struct client_out out;
 
 	if (path == NULL || client_read_stdin(&input, &req.body_len) != 0)
 		return CLIENT_EXIT_USAGE;
 	req.body = input;
-	if (client_fetch(c, &req, &reply) != 0 || (reply.status != 200 && !reply.is_own))
-		return print_failed_call(c, &reply, line->words[1]);
 	client_out_init(&out, stdout, c);
-	client_out_write(&out, reply.data, reply.len);
+	(void)client_fetch(c, &req, &reply);
 	(void)client_out_finish(&out);
 	if (client_flush() != 0)
 		return CLIENT_EXIT_CLUSTER;
+	if (reply.is_cut) {
+		client_complain("%s: the response is incomplete (%s); jsl-client logs "
+				"may show the cause",
+				line->words[1], reply.error);
+		return CLIENT_EXIT_CLUSTER;
+	}
+	if (reply.status != 200 && !reply.is_own)
+		return print_failed_call(c, &reply, line->words[1]);
 	if (reply.status < 300)
 		return 0;
 	client_complain("%s has answered with the status %ld", line->words[1],

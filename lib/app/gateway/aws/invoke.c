@@ -150,6 +150,7 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 	pass_header(x->req, TENANT_HEADER, own);
 	call.headers.len = jsl_headers_in(x->req, &in, pairs);
 	jsl_aws_response_set_caller(x, a->is_owner);
+	jsl_call_count(x, a->endpoint);
 	jsl_call_handler(x, a->endpoint, &call, on_end);
 }
 

@@ -73,3 +73,14 @@ bool jsl_hash_idempotency_key(EVP_MD_CTX *ctx, const Store__ApiKey *client,
 	add(&d, value, strlen(value));
 	return d.ok && EVP_DigestFinal_ex(ctx, ret_hash->bytes, NULL);
 }
+
+bool jsl_hash_call(EVP_MD_CTX *ctx, const Store__ApiKey *client, struct jsl_key function,
+		   const char *const *texts, struct jsl_cache_key *ret_hash)
+{
+	struct digest d = begin(ctx, "streamed call", client);
+
+	add(&d, &function, sizeof(function));
+	for (; *texts != NULL; texts++)
+		add(&d, *texts, strlen(*texts));
+	return d.ok && EVP_DigestFinal_ex(ctx, ret_hash->bytes, NULL);
+}

@@ -20,4 +20,8 @@ bool jsl_hash_request(EVP_MD_CTX *ctx, const Store__ApiKey *client, const char *
 bool jsl_hash_idempotency_key(EVP_MD_CTX *ctx, const Store__ApiKey *client,
 			      const char *value, struct jsl_cache_key *ret_hash);
 
+/** The hash of a call of @function, which the @texts up to a NULL identify. */
+bool jsl_hash_call(EVP_MD_CTX *ctx, const Store__ApiKey *client, struct jsl_key function,
+		   const char *const *texts, struct jsl_cache_key *ret_hash);
+
 #endif

@@ -95,6 +95,29 @@ void jsl_idempotency_settle(struct jsl_idempotency *i, struct jsl_idempotency_ke
 	jsl_list_push_back(&i->answered, &key->list);
 }
 
+void jsl_idempotency_mark(struct jsl_idempotency *i, const struct jsl_cache_key *hash,
+			  struct jsl_account *account)
+{
+	struct jsl_idempotency_key *key;
+
+	if (jsl_idempotency_get(i, hash) != NULL ||
+	    !jsl_account_make_room(account, JSL_RESOURCE_IDEMPOTENCY, sizeof(*key), evict,
+				   i))
+		return;
+	key = jsl_idempotency_add(i, hash, hash, &i->answered, account);
+	if (key != NULL)
+		jsl_charge_set(&key->charge, account, JSL_RESOURCE_IDEMPOTENCY,
+			       sizeof(*key));
+}
+
+void jsl_idempotency_unmark(struct jsl_idempotency *i, const struct jsl_cache_key *hash)
+{
+	struct jsl_idempotency_key *key = jsl_idempotency_get(i, hash);
+
+	if (key != NULL)
+		drop(i, key);
+}
+
 void jsl_idempotency_forget(struct jsl_idempotency *i, const struct jsl_account *account)
 {
 	struct jsl_charge *charge;

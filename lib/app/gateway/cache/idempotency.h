@@ -58,6 +58,16 @@ struct jsl_idempotency_key *jsl_idempotency_add(struct jsl_idempotency *i,
 void jsl_idempotency_settle(struct jsl_idempotency *i, struct jsl_idempotency_key *key,
 			    struct jsl_response *response);
 
+/**
+ * Add a marker: a key that counts as answered, but has no response. This does nothing if
+ * @hash is known, or if there is no room.
+ */
+void jsl_idempotency_mark(struct jsl_idempotency *i, const struct jsl_cache_key *hash,
+			  struct jsl_account *account);
+
+/** Remove the marker @hash, unless it has been evicted. */
+void jsl_idempotency_unmark(struct jsl_idempotency *i, const struct jsl_cache_key *hash);
+
 /** Remove the answered keys of @account, which another charge must keep meanwhile. */
 void jsl_idempotency_forget(struct jsl_idempotency *i, const struct jsl_account *account);
 

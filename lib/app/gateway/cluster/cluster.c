@@ -8,6 +8,7 @@
 #include "app/daemon/health.h"
 #include "app/daemon/metrics.h"
 #include "app/gateway/cluster/cluster.h"
+#include "base/cleanup.h"
 
 struct jsl_node_info *
 jsl_gateway_cluster_members(const struct jsl_gateway_cluster *cluster, size_t *ret_n)
@@ -17,6 +18,18 @@ jsl_gateway_cluster_members(const struct jsl_gateway_cluster *cluster, size_t *r
 
 	*ret_n = infos != NULL ? cluster->infos(cluster->arg, infos, n) : 0;
 	return infos;
+}
+
+struct jsl_blob *jsl_gateway_cluster_pack(uint8_t kind, const ProtobufCMessage *message)
+{
+	size_t len = 1 + protobuf_c_message_get_packed_size(message);
+	jsl_autofree uint8_t *bytes = malloc(len);
+
+	if (bytes == NULL)
+		return NULL;
+	bytes[0] = kind;
+	(void)protobuf_c_message_pack(message, bytes + 1);
+	return jsl_blob_new(bytes, len);
 }
 
 /* ---- the cluster of a node: each function calls the one in jsl/node.h ---- */
@@ -64,6 +77,16 @@ static int node_request(void *arg, uint64_t to, struct jsl_blob *data,
 	return jsl_node_request(arg, to, data, timeout_ms, done, done_arg, ret_id);
 }
 
+static int node_request_stream(void *arg, uint64_t to, struct jsl_blob *data,
+			       struct jsl_stream *stream, uint64_t timeout_ms,
+			       void (*done)(void *arg,
+					    const struct jsl_node_reply *reply),
+			       void *done_arg, uint64_t *ret_id)
+{
+	return jsl_node_request_stream(arg, to, data, stream, timeout_ms, done, done_arg,
+				       ret_id);
+}
+
 static void node_cancel_request(void *arg, uint64_t id)
 {
 	jsl_node_cancel_request(arg, id);
@@ -97,6 +120,7 @@ struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node)
 		.change = node_change,
 		.ask = node_ask,
 		.request = node_request,
+		.request_stream = node_request_stream,
 		.cancel_request = node_cancel_request,
 	};
 }

@@ -7,6 +7,7 @@
  * this table of functions, so that tests can replace the cluster.
  */
 
+#include <protobuf-c/protobuf-c.h>
 #include <stdbool.h>
 
 #include <jsl/node.h>
@@ -37,6 +38,10 @@ struct jsl_gateway_cluster {
 	int (*request)(void *arg, uint64_t to, struct jsl_blob *data, uint64_t timeout_ms,
 		       void (*done)(void *arg, const struct jsl_node_reply *reply),
 		       void *done_arg, uint64_t *ret_id);
+	int (*request_stream)(void *arg, uint64_t to, struct jsl_blob *data,
+			      struct jsl_stream *stream, uint64_t timeout_ms,
+			      void (*done)(void *arg, const struct jsl_node_reply *reply),
+			      void *done_arg, uint64_t *ret_id);
 	void (*cancel_request)(void *arg, uint64_t id);
 };
 
@@ -46,5 +51,8 @@ struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node);
 /** The *@ret_n nodes of @cluster (given), or NULL without memory. */
 struct jsl_node_info *
 jsl_gateway_cluster_members(const struct jsl_gateway_cluster *cluster, size_t *ret_n);
+
+/** A request (given) with the byte @kind and then @message, or NULL without memory. */
+struct jsl_blob *jsl_gateway_cluster_pack(uint8_t kind, const ProtobufCMessage *message);
 
 #endif

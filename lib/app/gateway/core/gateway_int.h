@@ -22,6 +22,7 @@
 #include "app/store/client/client.h"
 #include "app/transfer/net.h"
 
+struct jsl_dropped_headers;
 struct jsl_invoker;
 struct jsl_page;
 struct jsl_sampler;
@@ -67,12 +68,15 @@ struct jsl_gateway {
 	struct jsl_job_stats ended;
 	struct jsl_gateway__change changes[JSL_GATEWAY__CHANGES_MAX];
 	uint64_t body_max, file_max;
-	struct jsl_net net; /* for files */
+	uint32_t max_body_mb; /* the most that a function can allow */
+	struct jsl_net net;   /* for files */
 	size_t n_uploads;
 	json_t *jars; /* their file names */
 	struct jsl_store_client *store_client;
 	struct event *store_timer;
 	struct jsl_invoker *invoker;
+	struct jsl_dropped_headers *dropped_headers;
+	struct jsl_catalog_observer stream_observer;
 	struct jsl_list exchanges; /* of struct jsl_exchange */
 	bool draining;
 	char *functions_domain;	      /* owned; NULL: none */

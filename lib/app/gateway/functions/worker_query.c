@@ -61,24 +61,13 @@ static void take_end(void *arg, size_t missing)
 	q->opts.done(q->opts.arg);
 }
 
-static struct jsl_blob *pack(const struct jsl_worker_query_opts *opts)
-{
-	size_t len = 1 + protobuf_c_message_get_packed_size(opts->query);
-	jsl_autofree uint8_t *bytes = malloc(len);
-
-	if (bytes == NULL)
-		return NULL;
-	bytes[0] = (uint8_t)opts->kind;
-	(void)protobuf_c_message_pack(opts->query, bytes + 1);
-	return jsl_blob_new(bytes, len);
-}
-
 struct jsl_worker_query *jsl_worker_query_new(struct jsl_gateway *g,
 					      const struct jsl_http_req *req,
 					      const struct jsl_worker_query_opts *opts)
 {
 	jsl_autofree struct jsl_worker_query *q = calloc(1, sizeof(*q));
-	jsl_autounref struct jsl_blob *request = pack(opts);
+	jsl_autounref struct jsl_blob *request =
+		jsl_gateway_cluster_pack((uint8_t)opts->kind, opts->query);
 	const struct jsl_fanout_opts fanout = {
 		.base = g->base,
 		.cluster = &g->cluster,

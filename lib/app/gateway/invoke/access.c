@@ -13,6 +13,7 @@
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/hosts.h"
 #include "base/clock.h"
+#include "base/util.h"
 
 static const struct jsl_http_pass bad_name = JSL_HTTP_REFUSAL(
 	400, "bad_request",
@@ -239,6 +240,31 @@ void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_re
 
 /* ---- gates ---- */
 
+/* W21. The operator may have lowered the maximum since the deployment. */
+static struct jsl_http_pass pass_with_streams(const struct jsl_gateway *g,
+					      const struct jsl_access *a)
+{
+	const Store__Endpoint *e = a->endpoint;
+	struct jsl_http_pass pass = a->pass;
+
+	if (pass.status != 0 || !jsl_endpoint_is_handler(e))
+		return pass;
+	pass.streaming = (struct jsl_http_streaming){
+		.body_max = (uint64_t)jsl_min(e->max_body_mb, g->max_body_mb) << 20,
+		.body_setting = e->max_body_mb < g->max_body_mb
+					? "the function's max_body_mb (--max-body-mb)"
+					: "functions.max-body-mb in jsl.conf",
+		.is_eager = e->stream,
+		.websocket = e->server,
+		.detaches = e->server,
+	};
+	if (pass.is_stranger)
+		pass.streaming.streams_max = e->owner_streams;
+	else if (a->key != NULL)
+		pass.streaming.streams_max = a->key->streams;
+	return pass;
+}
+
 bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
 		     struct jsl_http_pass *ret_pass)
 {
@@ -246,7 +272,7 @@ bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
 	struct jsl_access a;
 
 	jsl_access_judge(b->gateway, req, &a);
-	*ret_pass = a.pass;
+	*ret_pass = pass_with_streams(b->gateway, &a);
 	return true;
 }
 
@@ -264,6 +290,6 @@ bool jsl_access_gate_post(void *arg, const struct jsl_http_req *req,
 	else
 		is_call = jsl_endpoint_is_handler(a.endpoint);
 	if (is_call)
-		*ret_pass = a.pass;
+		*ret_pass = pass_with_streams(b->gateway, &a);
 	return is_call;
 }

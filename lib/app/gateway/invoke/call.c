@@ -32,17 +32,23 @@ void jsl_call_name(struct jsl_exchange *x)
 	jsl_http_set(x->req, "JSL-Request-Id", x->request_id);
 }
 
+void jsl_call_record(struct jsl_exchange *x, struct jsl_call_context *c)
+{
+	int status = jsl_http_status(x->req);
+
+	if (c->began_us != 0 && status != 0)
+		jsl_counts_add(&x->gateway->counts, c->counts, c->failed ? 502 : status,
+			       c->cold, jsl_now_us() - c->began_us);
+	c->began_us = 0;
+}
+
 static void finish_call(struct jsl_exchange *x, void *context)
 {
 	struct jsl_call_context *call = context;
-	int status = jsl_http_status(x->req);
 
 	if (call->invocation != NULL)
 		jsl_invoker_cancel(jsl_steal(&call->invocation));
-	if (call->began_us != 0 && status != 0)
-		jsl_counts_add(&x->gateway->counts, call->counts,
-			       call->failed ? 502 : status, call->cold,
-			       jsl_now_us() - call->began_us);
+	jsl_call_record(x, call);
 }
 
 static const struct jsl_context_type call_context = {
@@ -79,7 +85,8 @@ static void take_end(void *arg, const struct jsl_invocation_end *end)
 	struct jsl_exchange *x = arg;
 	struct jsl_call_context *c = jsl_call_of(x);
 
-	c->invocation = NULL;
+	if (end->answer.result.stream == NULL)
+		c->invocation = NULL;
 	c->cold |= end->answer.cold;
 	c->on_end(x, end);
 }
@@ -94,7 +101,6 @@ void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 	c->version = e->version;
 	c->owner = e->owner;
 	c->on_end = on_end;
-	jsl_call_count(x, e);
 	r = jsl_invoker_call(x->gateway->invoker, e, call, take_end, x, &c->invocation);
 	if (r == -EMSGSIZE)
 		jsl_exchange_problem(x, 413, "too_large",

@@ -20,6 +20,9 @@ typedef void (*jsl_call_end_fn)(struct jsl_exchange *x,
 struct jsl_call_context {
 	bool is_owner; /* or an administrator: the caller may see traces */
 	bool cold;
+	bool has_stream;		 /* in either direction */
+	bool has_hosting;		 /* the owner had it when the call began */
+	bool has_marker;		 /* for its Idempotency-Key */
 	bool failed;			 /* it counts as an error, whatever its status */
 	uint64_t number, version, owner; /* of the endpoint */
 	uint64_t began_us;		 /* 0: the call is not counted */
@@ -44,7 +47,13 @@ void jsl_call_mark_cold(struct jsl_exchange *x);
 /** Count the response of @x for the function of @e. */
 void jsl_call_count(struct jsl_exchange *x, const Store__Endpoint *e);
 
-/** Send @call (copied) to the handler @e. If that fails, this answers and ends @x. */
+/** Count the call @c of @x now, if its response has begun, instead of at its end. */
+void jsl_call_record(struct jsl_exchange *x, struct jsl_call_context *c);
+
+/**
+ * Send @call (copied) to the handler @e, after jsl_call_count(). If that fails, this
+ * answers and ends @x.
+ */
 void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 		      const struct jsl_call *call, jsl_call_end_fn on_end);
 

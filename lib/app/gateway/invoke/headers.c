@@ -14,6 +14,7 @@
 #include <strings.h>
 
 #include "app/gateway/core/auth.h"
+#include "app/gateway/invoke/header_values.h"
 #include "app/gateway/invoke/headers.h"
 #include "app/gateway/parse/fields.h"
 #include "app/http/proxy.h"
@@ -45,6 +46,10 @@ static const char *const never_out[] = {
 	"Date",		"JSL-*",       "Set-Cookie2", "X-Accel-*",
 	"X-LIGHTTPD-*", "X-Reproxy-*", "X-Sendfile*", NULL};
 
+/* The gateway sets these where they are needed, so nobody misses the function's. */
+static const char *const replaced[] = {"Date", "X-Accel-Buffering",
+				       "X-Content-Type-Options", NULL};
+
 static const char *const servers_cors[] = {"Access-Control-Allow-Origin",
 					   "Access-Control-Allow-Credentials",
 					   "Access-Control-Expose-Headers", NULL};
@@ -60,6 +65,7 @@ static const char *const on_any_host[] = {"Content-Type",
 					  "Access-Control-Max-Age",
 					  "Allow",
 					  "Cache-Control",
+					  "ce-*",
 					  "Content-Disposition",
 					  "Content-Encoding",
 					  "Content-Language",
@@ -68,7 +74,10 @@ static const char *const on_any_host[] = {"Content-Type",
 					  "Expires",
 					  "Last-Modified",
 					  "Location",
+					  "Mcp-*",
+					  "RateLimit*",
 					  "Retry-After",
+					  "Sec-WebSocket-*",
 					  "Vary",
 					  NULL};
 
@@ -229,7 +238,8 @@ size_t jsl_headers_in(const struct jsl_http_req *req, const struct jsl_headers_i
 	}
 	for (const char *const *p = in->instead; p != NULL && *p != NULL; p += 2)
 		put_pair(&to, p[0], bytes_of(p[1]));
-	if (to.has_length || in->instead != NULL) {
+	if ((to.has_length || in->instead != NULL) &&
+	    in->body_len != JSL_HTTP_UNKNOWN_LEN) {
 		(void)jsl_decimal(in->body_len, length);
 		put_pair(&to, "Content-Length", bytes_of(length));
 	}
@@ -243,16 +253,27 @@ size_t jsl_headers_in(const struct jsl_http_req *req, const struct jsl_headers_i
 
 /* ---- to the client ---- */
 
-static bool passes_out(const char *name, unsigned int flags)
+/* Bytes of the Connection headers that count. The limit keeps the search in them cheap.
+ */
+#define OPTIONS_MAX 256
+
+bool jsl_headers_is_reserved(const char *name)
 {
-	if (is_in(hop_by_hop, name) || is_in(never_out, name))
-		return false;
-	if ((flags & JSL_HEADERS_NO_CORS) != 0 && is_in(servers_cors, name))
+	return is_in(never_out, name);
+}
+
+static bool passes_out(const char *name, const char *value, unsigned int flags)
+{
+	if (jsl_headers_is_reserved(name))
 		return false;
 	if ((flags & JSL_HEADERS_OWN_HOST) != 0)
 		return true;
-	return is_in(on_any_host, name) &&
-	       strcasecmp(name, "X-Content-Type-Options") != 0;
+	if (is_in(on_any_host, name))
+		return strcasecmp(name, "X-Content-Type-Options") != 0;
+	if (strcasecmp(name, "Link") == 0)
+		return jsl_header_is_passive_link(value);
+	return strcasecmp(name, "WWW-Authenticate") == 0 &&
+	       jsl_header_is_bearer_challenge(value);
 }
 
 /* @attribute ends at a ";" or a null byte. */
@@ -304,25 +325,60 @@ static bool next_text(struct jsl_bytes *rest, struct jsl_bytes *ret_text)
 	return true;
 }
 
+/* Returns false for an invalid header. @options gets the values of Connection. */
+static bool check_pairs(struct jsl_bytes pairs, char options[OPTIONS_MAX])
+{
+	struct jsl_bytes name, value;
+	size_t len = 0;
+
+	while (pairs.len > 0) {
+		if (!next_text(&pairs, &name) || !next_text(&pairs, &value) ||
+		    !jsl_http_is_field(name, value))
+			return false;
+		if (strcasecmp(name.data, "Connection") == 0 &&
+		    len + value.len + 1 < OPTIONS_MAX) {
+			memcpy(options + len, value.data, value.len);
+			len += value.len;
+			options[len++] = ',';
+		}
+	}
+	options[len] = '\0';
+	return true;
+}
+
+static void take_header(struct jsl_headers_out *out, const char *name, const char *value,
+			unsigned int flags)
+{
+	if (strcasecmp(name, "Content-Type") == 0)
+		out->is_events = jsl_http_is_type(value, "text/event-stream");
+	if ((flags & JSL_HEADERS_NO_CORS) != 0 && is_in(servers_cors, name))
+		return;
+	if (passes_out(name, value, flags))
+		put_line(out, name, value);
+	else if (out->n_dropped < JSL_HEADERS_DROPPED_MAX && !is_in(replaced, name))
+		out->dropped[out->n_dropped++] = name;
+}
+
 const char *jsl_headers_out(struct jsl_bytes pairs, unsigned int flags,
 			    struct jsl_headers_out *ret_out)
 {
 	struct jsl_bytes name, value;
+	char options[OPTIONS_MAX];
 
 	ret_out->content_length = JSL_HTTP_UNKNOWN_LEN;
-	ret_out->len = 0;
+	ret_out->is_events = false;
+	ret_out->len = ret_out->n_dropped = 0;
 	if (pairs.len > JSL_ANSWER_HEADERS_MAX)
 		return "the headers of the function's answer have more than 64 KiB";
-	while (pairs.len > 0) {
-		if (!next_text(&pairs, &name) || !next_text(&pairs, &value) ||
-		    !jsl_http_is_field(name, value))
-			return "a header of the function's answer has an invalid name, "
-			       "or a control character such as CR or LF in its value";
+	if (!check_pairs(pairs, options))
+		return "a header of the function's answer has an invalid name, "
+		       "or a control character such as CR or LF in its value";
+	while (pairs.len > 0 && next_text(&pairs, &name) && next_text(&pairs, &value)) {
 		if (strcasecmp(name.data, "Content-Length") == 0 &&
 		    !jsl_fields_number(value.data, &ret_out->content_length))
 			ret_out->content_length = JSL_HTTP_UNKNOWN_LEN;
-		if (passes_out(name.data, flags))
-			put_line(ret_out, name.data, value.data);
+		if (!is_in(hop_by_hop, name.data) && !is_option(options, name.data))
+			take_header(ret_out, name.data, value.data, flags);
 	}
 	return NULL;
 }

@@ -21,7 +21,7 @@ struct jsl_headers_in {
 	const char *key_name;	 /* of the caller, or NULL */
 	const char *prefix;	 /* of the path, which the handler does not see; or "" */
 	bool with_authorization; /* a public function or a server; both need `hosting` */
-	size_t body_len;
+	uint64_t body_len;	 /* or JSL_HTTP_UNKNOWN_LEN */
 	/* Names and values up to a NULL, in place of the client's headers; or NULL. */
 	const char *const *instead;
 };
@@ -35,6 +35,8 @@ size_t jsl_headers_in(const struct jsl_http_req *req, const struct jsl_headers_i
 /* The shortest pair has 3 bytes, and its line 5. */
 #define JSL_HEADERS_OUT_MAX (JSL_ANSWER_HEADERS_MAX / 3 * 5 + 5)
 
+#define JSL_HEADERS_DROPPED_MAX 16
+
 enum jsl_headers_flags {
 	JSL_HEADERS_OWN_HOST = 1, /* the host belongs to the function */
 	JSL_HEADERS_NO_CORS = 2	  /* the server adds those of CORS itself */
@@ -42,6 +44,11 @@ enum jsl_headers_flags {
 
 struct jsl_headers_out {
 	uint64_t content_length; /* as the handler claims it, or JSL_HTTP_UNKNOWN_LEN */
+	bool is_events;		 /* the type is text/event-stream */
+	/* The names of removed headers that the owner may miss; borrowed from the pairs.
+	 */
+	const char *dropped[JSL_HEADERS_DROPPED_MAX];
+	size_t n_dropped;
 	size_t len;
 	char lines[JSL_HEADERS_OUT_MAX];
 };
@@ -52,5 +59,8 @@ struct jsl_headers_out {
  */
 const char *jsl_headers_out(struct jsl_bytes pairs, unsigned int flags,
 			    struct jsl_headers_out *ret_out);
+
+/** True if the response header @name passes on no host. */
+bool jsl_headers_is_reserved(const char *name);
 
 #endif

@@ -11,8 +11,11 @@
 
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/call.h"
+#include "app/gateway/invoke/dropped_headers.h"
 #include "app/gateway/invoke/headers.h"
 #include "app/gateway/invoke/http_call.h"
+#include "app/gateway/invoke/markers.h"
+#include "app/gateway/invoke/streams.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/render/store.h"
 #include "base/util.h"
@@ -70,16 +73,46 @@ static const char *check_answer(const struct jsl_http_req *req,
 {
 	unsigned int flags = (jsl_http_has_own_host(req) ? JSL_HEADERS_OWN_HOST : 0) |
 			     (jsl_http_adds_cors(req) ? JSL_HEADERS_NO_CORS : 0);
+	bool is_tunnel = result->code == 101 && result->stream != NULL &&
+			 jsl_http_is_websocket(req);
 
-	if (result->code < 200 || result->code > 599)
+	if (!is_tunnel && (result->code < 200 || result->code > 599))
 		return "the status of the function's answer is not from 200 to 599";
 	if (result->body.len > JSL_ANSWER_BODY_MAX)
 		return "the body of the function's answer has more than 6 MiB";
 	return jsl_headers_out(result->headers, flags, ret_headers);
 }
 
-static void pass_answer(struct jsl_exchange *x, const struct jsl_call_result *result)
+static void send_buffered(struct jsl_exchange *x, const struct jsl_call_result *result,
+			  const struct jsl_headers_out *headers)
 {
+	jsl_http_set_lines(x->req, (struct jsl_bytes){headers->lines, headers->len});
+	jsl_http_reply_call(x->req, (int)result->code, result->body,
+			    result->body.len > 0 ? result->body.len
+						 : headers->content_length);
+	jsl_exchange_free(x);
+}
+
+static void send_streamed(struct jsl_exchange *x, const struct jsl_call_result *result,
+			  const struct jsl_headers_out *headers)
+{
+	const struct jsl_http_call_response response = {
+		.code = (int)result->code,
+		.len = headers->content_length,
+		.stream = result->stream,
+		.is_events = headers->is_events,
+	};
+
+	jsl_marker_set(x);
+	if (!jsl_streams_check_access(x))
+		return;
+	jsl_http_set_lines(x->req, (struct jsl_bytes){headers->lines, headers->len});
+	jsl_streams_respond(x, response);
+}
+
+static void pass_answer(struct jsl_exchange *x, const struct jsl_invocation_end *end)
+{
+	const struct jsl_call_result *result = &end->answer.result;
 	struct jsl_headers_out headers;
 	const char *why = check_answer(x->req, result, &headers);
 
@@ -87,11 +120,12 @@ static void pass_answer(struct jsl_exchange *x, const struct jsl_call_result *re
 		fail(x, failed, why, json_pack("{s:s}", "cause", "invalid_answer"));
 		return;
 	}
-	jsl_http_set_lines(x->req, (struct jsl_bytes){headers.lines, headers.len});
-	jsl_http_reply_call(x->req, (int)result->code, result->body,
-			    result->body.len > 0 ? result->body.len
-						 : headers.content_length);
-	jsl_exchange_free(x);
+	if (headers.n_dropped > 0)
+		jsl_dropped_headers_report(x, end->worker, &headers);
+	if (result->stream != NULL)
+		send_streamed(x, result, &headers);
+	else
+		send_buffered(x, result, &headers);
 }
 
 static void call_handler(struct jsl_exchange *x, const struct jsl_access *a);
@@ -110,13 +144,15 @@ static void on_end(struct jsl_exchange *x, const struct jsl_invocation_end *end)
 {
 	const struct jsl_message_answer *a = &end->answer;
 
+	if (a->kind == JSL_ANSWER_GONE || a->kind == JSL_ANSWER_FULL)
+		jsl_marker_clear(x);
 	if (a->kind == JSL_ANSWER_GONE) {
 		call_again(x);
 		return;
 	}
 	jsl_call_set_facts(x, a);
 	switch (a->kind) {
-	case JSL_ANSWER_ANSWERED: pass_answer(x, &a->result); break;
+	case JSL_ANSWER_ANSWERED: pass_answer(x, end); break;
 	case JSL_ANSWER_FAILED: fail_by_result(x, failed, &a->result); break;
 	case JSL_ANSWER_TIMEOUT: fail(x, timeout, a->result.message, NULL); break;
 	case JSL_ANSWER_FULL:
@@ -143,14 +179,29 @@ static void split_path(const struct jsl_http_req *req, char ret_prefix[PREFIX_MA
 		strcpy(stpcpy(end, "?"), jsl_http_query(req));
 }
 
+static void start_call(struct jsl_exchange *x, const Store__Endpoint *e,
+		       struct jsl_call *call)
+{
+	jsl_call_count(x, e);
+	if (!jsl_marker_check(x))
+		return;
+	jsl_streams_prepare(x, e, call);
+	/* With `stream`, timing decides whether a body is streamed, so every call counts.
+	 */
+	if (e->stream || call->stream != NULL)
+		jsl_marker_set(x);
+	jsl_call_handler(x, e, call, on_end);
+}
+
 static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 {
 	char prefix[PREFIX_MAX], target[JSL_HTTP_HEAD_MAX], pairs[JSL_HEADERS_IN_MAX];
+	bool is_buffered = jsl_http_call_stream(x->req) == NULL;
 	struct jsl_call call = {
 		.method = jsl_http_method_name(x->req),
 		.target = target,
 		.headers.data = pairs,
-		.body = jsl_http_body(x->req),
+		.body = is_buffered ? jsl_http_body(x->req) : (struct jsl_bytes){"", 0},
 		.request_id = x->request_id,
 	};
 	const struct jsl_headers_in in = {
@@ -159,7 +210,7 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 		.prefix = prefix,
 		.with_authorization =
 			jsl_endpoint_is_public(a->endpoint) || a->endpoint->server,
-		.body_len = call.body.len,
+		.body_len = is_buffered ? call.body.len : jsl_http_body_len(x->req),
 	};
 
 	if (call.body.data == NULL) {
@@ -169,7 +220,7 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 	split_path(x->req, prefix, target);
 	call.headers.len = jsl_headers_in(x->req, &in, pairs);
 	jsl_call_of(x)->is_owner = a->is_owner;
-	jsl_call_handler(x, a->endpoint, &call, on_end);
+	start_call(x, a->endpoint, &call);
 }
 
 /* ---- programs ---- */

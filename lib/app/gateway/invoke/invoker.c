@@ -13,6 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <jsl/stream.h>
+
 #include "app/functions/router/router.h"
 #include "app/gateway/invoke/invoker.h"
 #include "app/store/model/limits.h"
@@ -42,13 +44,15 @@ struct jsl_invocation {
 	struct jsl_list list;	   /* in `calls` or `ended` */
 	struct jsl_blob *request;  /* encoded */
 	struct jsl_blob *refusal;  /* the last one, for its message */
+	struct jsl_stream *stream; /* of the request, or NULL */
 	uint64_t request_id;	   /* of the node; 0: it is at no worker */
 	uint64_t limit_ms;	   /* of its start and its run */
-	enum jsl_answer_kind kind; /* not 0: it is in `ended` */
+	enum jsl_answer_kind kind; /* not 0: the router has ended it */
 	const char *message;	   /* likewise */
 	bool no_leader;		   /* likewise */
 	bool shared;		   /* the node has got a reference to `request` */
 	bool delivering;	   /* its callback runs */
+	bool streaming; /* its answer had a stream, so only a cancel frees it */
 	jsl_invocation_fn done;
 	void *arg;
 };
@@ -77,11 +81,19 @@ static struct jsl_invocation *invocation_of(struct jsl_list *list)
 	return jsl_container_of(list, struct jsl_invocation, list);
 }
 
+/* Frees what only a further attempt would need. */
+static void release_request(struct jsl_invocation *c)
+{
+	jsl_blob_unref(jsl_steal(&c->request));
+	jsl_blob_unref(jsl_steal(&c->refusal));
+	jsl_stream_unref(jsl_steal(&c->stream));
+	c->routed.stream = NULL;
+}
+
 static void invocation_free(struct jsl_invocation *c)
 {
 	jsl_list_remove(&c->list);
-	jsl_blob_unref(c->request);
-	jsl_blob_unref(c->refusal);
+	release_request(c);
 	free(c);
 }
 
@@ -95,7 +107,7 @@ static const char *default_message(enum jsl_answer_kind kind)
 	}
 }
 
-/* The router has ended @c. */
+/* The router has ended @c, or has accepted its streamed answer. */
 static void deliver(struct jsl_invocation *c, struct jsl_invocation_end *end)
 {
 	struct jsl_call_result *result = &end->answer.result;
@@ -105,6 +117,11 @@ static void deliver(struct jsl_invocation *c, struct jsl_invocation_end *end)
 	end->answer.queue_us += c->routed.waited_us;
 	end->worker = c->routed.worker;
 	end->repeated = c->routed.repeated;
+	if (c->streaming) {
+		release_request(c);
+		c->done(c->arg, end);
+		return;
+	}
 	c->delivering = true;
 	c->done(c->arg, end);
 	invocation_free(c);
@@ -126,9 +143,15 @@ static void end_by_router(struct jsl_invocation *c, enum jsl_router_end end)
 	struct jsl_message_answer refusal;
 
 	c->no_leader = end == JSL_ROUTER_NO_LEADER;
-	if (end == JSL_ROUTER_WORKER_LOST)
+	if (c->streaming)
+		c->kind = JSL_ANSWER_LOST; /* the recall has failed its streams */
+	else if (end == JSL_ROUTER_WORKER_LOST)
 		end_later(c, JSL_ANSWER_LOST,
 			  "The worker was lost during the call, which may have run");
+	else if (end == JSL_ROUTER_OLD_WORKERS)
+		end_later(c, JSL_ANSWER_FULL,
+			  "WebSocket needs a worker of 0.4 for this function; upgrade "
+			  "the peers");
 	else if (c->no_leader)
 		end_later(c, JSL_ANSWER_FULL,
 			  "The function cannot start while the cluster has no leader");
@@ -190,6 +213,16 @@ static void request_failed(struct jsl_invocation *c, uint64_t now_us, int err, b
 		jsl_router_failed(router, now_us, &c->routed, JSL_ROUTER_BROKEN);
 }
 
+static int decode_reply(const struct jsl_node_reply *reply,
+			struct jsl_message_answer *ret_answer)
+{
+	int r = jsl_message_answer_decode(reply->data, ret_answer);
+
+	if (r == 0 && ret_answer->kind == JSL_ANSWER_ANSWERED)
+		ret_answer->result.stream = reply->stream;
+	return r;
+}
+
 static void on_reply(void *arg, const struct jsl_node_reply *reply)
 {
 	struct jsl_invocation *c = arg;
@@ -198,10 +231,9 @@ static void on_reply(void *arg, const struct jsl_node_reply *reply)
 	uint64_t now_us = jsl_now_us();
 	bool answered = false;
 
-	c->request_id = 0;
 	if (reply->err != 0) {
 		request_failed(c, now_us, reply->err, reply->sent);
-	} else if (jsl_message_answer_decode(reply->data, &end.answer) < 0) {
+	} else if (decode_reply(reply, &end.answer) < 0) {
 		give_up(c, JSL_ANSWER_LOST, "The worker sent no valid answer");
 	} else if (jsl_router_answered(v->router, now_us, &c->routed, &end.answer)) {
 		answered = true;
@@ -209,6 +241,9 @@ static void on_reply(void *arg, const struct jsl_node_reply *reply)
 		jsl_blob_unref(c->refusal);
 		c->refusal = jsl_blob_ref(reply->data);
 	}
+	c->streaming = answered && end.answer.result.stream != NULL;
+	if (!c->streaming)
+		c->request_id = 0;
 	pump(v, now_us);
 	if (answered)
 		deliver(c, &end);
@@ -231,16 +266,25 @@ static int set_terms(struct jsl_invocation *c, const struct jsl_message_terms *t
 	return 0;
 }
 
+/* An upload takes as long as its client needs. The worker limits its pauses (W21). */
+static uint64_t timeout_ms(const struct jsl_invocation *c,
+			   const struct jsl_message_terms *terms)
+{
+	if (c->stream != NULL && !c->routed.handshake)
+		return 0;
+	return terms->queue_wait_ms + c->limit_ms + SLACK_MS;
+}
+
 static void send_call(struct jsl_invocation *c, uint64_t now_us,
 		      const struct jsl_router_action *a)
 {
 	const struct jsl_gateway_cluster *cluster = &c->invoker->opts.cluster;
-	uint64_t timeout_ms = a->terms.queue_wait_ms + c->limit_ms + SLACK_MS;
 	int r = set_terms(c, &a->terms);
 
 	if (r == 0)
-		r = cluster->request(cluster->arg, a->worker, c->request, timeout_ms,
-				     on_reply, c, &c->request_id);
+		r = cluster->request_stream(cluster->arg, a->worker, c->request,
+					    c->stream, timeout_ms(c, &a->terms), on_reply,
+					    c, &c->request_id);
 	if (r == 0)
 		c->shared = true;
 	else
@@ -402,6 +446,9 @@ bool jsl_invoker_has_worker(struct jsl_invoker *v)
 
 static bool may_repeat(const Store__Endpoint *endpoint, const struct jsl_call *call)
 {
+	/* W5: a second run needs the whole body. A handshake has none. */
+	if (call->stream != NULL && (call->flags & JSL_CALL_WEBSOCKET) == 0)
+		return false;
 	return endpoint->repeat || strcmp(call->method, "GET") == 0 ||
 	       strcmp(call->method, "HEAD") == 0;
 }
@@ -436,6 +483,8 @@ int jsl_invoker_call(struct jsl_invoker *v, const Store__Endpoint *endpoint,
 		return -ENOMEM;
 	*c = (struct jsl_invocation){.invoker = v, .done = done, .arg = arg};
 	c->routed.repeatable = may_repeat(endpoint, call);
+	c->routed.handshake = (call->flags & JSL_CALL_WEBSOCKET) != 0;
+	c->routed.stream = c->stream = jsl_stream_ref(call->stream);
 	jsl_list_push_back(&v->calls, &c->list);
 	r = jsl_message_call_encode(&message, &c->request);
 	if (r == 0)
@@ -453,7 +502,10 @@ void jsl_invoker_cancel(struct jsl_invocation *c)
 {
 	if (c->delivering)
 		return;
-	recall(c);
+	/* Streams end by themselves, and a tunnel's last bytes may still be on their way.
+	 */
+	if (!c->streaming)
+		recall(c);
 	if (c->kind == 0)
 		jsl_router_cancel(c->invoker->router, &c->routed);
 	invocation_free(c);

@@ -61,6 +61,10 @@ bool jsl_invoker_has_worker(struct jsl_invoker *invoker);
  * Call the handler @endpoint. @endpoint and @call are copied. @done gets exactly one end,
  * unless the call is cancelled. *@ret_invocation is valid until then.
  *
+ * The invoker takes a reference to call->stream. If the answer has a stream, the
+ * invocation stays valid, and fails the streams when the worker is lost. Cancel it after
+ * their end.
+ *
  * Returns 0, -EMSGSIZE or -ENOMEM.
  */
 int jsl_invoker_call(struct jsl_invoker *invoker, const Store__Endpoint *endpoint,
@@ -69,7 +73,7 @@ int jsl_invoker_call(struct jsl_invoker *invoker, const Store__Endpoint *endpoin
 
 /**
  * The client has left. The worker drops the call if it has not started (W6). Inside the
- * call's own callback this does nothing.
+ * call's own callback this does nothing, unless the answer has a stream.
  */
 void jsl_invoker_cancel(struct jsl_invocation *invocation);
 

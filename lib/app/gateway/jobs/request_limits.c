@@ -167,6 +167,13 @@ bool jsl_request_limits_check(struct jsl_exchange *x, struct jsl_reader *r,
 {
 	struct check c;
 
+	if (request->max_body_mb > x->gateway->max_body_mb)
+		return jsl_reader_refuse(
+			r, 400,
+			"max_body_mb is %u, and the configuration allows %u at most; "
+			"lower "
+			"--max-body-mb, or raise functions.max-body-mb in jsl.conf",
+			request->max_body_mb, x->gateway->max_body_mb);
 	if (request->limits == NULL && request->cases == NULL)
 		return true;
 	c = begin(x, r, r->of_function && !jsl_plan_has_tests(request));

@@ -26,6 +26,7 @@ struct jsl_function_counts {
 	struct jsl_list list;
 	size_t label;
 	struct jsl_tally before, step; /* up to the open step, and in it */
+	struct jsl_stream_tally streams;
 	char name[];
 };
 
@@ -52,6 +53,8 @@ static void drop(struct jsl_counts *c, struct jsl_function_counts *f)
 {
 	if (f->label < JSL_COUNTS_LABELS)
 		c->labelled[f->label] = NULL;
+	else
+		c->other_streams.open -= f->streams.open;
 	c->deleted_calls += f->step.calls;
 	jsl_history_forget(c->history, f->by_id.key);
 	jsl_map_remove(&c->by_id, &f->by_id);
@@ -148,6 +151,32 @@ void jsl_counts_add(struct jsl_counts *c, struct jsl_key id, int status, bool co
 		add(&f->step, status, cold, us);
 	if (f != NULL && f->label == JSL_COUNTS_LABELS)
 		add(&c->others, status, cold, us);
+}
+
+void jsl_counts_begin_stream(struct jsl_counts *c, struct jsl_key id)
+{
+	struct jsl_function_counts *f = get(c, id);
+
+	if (f == NULL)
+		return;
+	f->streams.open++;
+	if (f->label == JSL_COUNTS_LABELS)
+		c->other_streams.open++;
+}
+
+void jsl_counts_end_stream(struct jsl_counts *c, struct jsl_key id, bool failed)
+{
+	struct jsl_function_counts *f = get(c, id);
+
+	/* The counts may have been dropped and made again since the stream began. */
+	if (f == NULL || f->streams.open == 0)
+		return;
+	f->streams.open--;
+	f->streams.failed += failed;
+	if (f->label == JSL_COUNTS_LABELS) {
+		c->other_streams.open--;
+		c->other_streams.failed += failed;
+	}
 }
 
 void jsl_counts_add_scheduled(struct jsl_counts *c, const struct jsl_outcome *o)
@@ -256,6 +285,7 @@ json_t *jsl_counts_json(const struct jsl_counts *c, const Store__Endpoint *e,
 struct series {
 	const char *function;
 	struct jsl_tally tally;
+	struct jsl_stream_tally streams;
 	uint64_t instances;
 };
 
@@ -285,6 +315,18 @@ static void put_cold_starts(struct evbuffer *out, const char *name,
 static void put_instances(struct evbuffer *out, const char *name, const struct series *s)
 {
 	put_number(out, name, s, s->instances);
+}
+
+static void put_open_streams(struct evbuffer *out, const char *name,
+			     const struct series *s)
+{
+	put_number(out, name, s, s->streams.open);
+}
+
+static void put_failed_streams(struct evbuffer *out, const char *name,
+			       const struct series *s)
+{
+	put_number(out, name, s, s->streams.failed);
 }
 
 static void put_latency(struct evbuffer *out, const char *name, const struct series *s)
@@ -320,6 +362,10 @@ static const struct metric {
 	{"function_call_seconds", "histogram", "From the end of a request to its answer",
 	 put_latency},
 	{"function_instances", "gauge", "Instances in the whole cluster", put_instances},
+	{"function_streams", "gauge", "Open streamed responses and WebSockets",
+	 put_open_streams},
+	{"function_stream_failures_total", "counter",
+	 "Streams that the function or its worker has cut off", put_failed_streams},
 };
 
 void jsl_counts_metrics(const struct jsl_counts *c, struct evbuffer *out)
@@ -331,11 +377,11 @@ void jsl_counts_metrics(const struct jsl_counts *c, struct evbuffer *out)
 
 			if (f != NULL)
 				m->put(out, m->name,
-				       &(struct series){f->name, total(f),
+				       &(struct series){f->name, total(f), f->streams,
 							c->instances[i]});
 		}
 		m->put(out, m->name,
-		       &(struct series){OTHERS, c->others,
+		       &(struct series){OTHERS, c->others, c->other_streams,
 					c->instances[JSL_COUNTS_LABELS]});
 	}
 }

@@ -29,6 +29,11 @@ struct jsl_tally {
 	uint64_t took[JSL_COUNTS_BOUNDS + 1], took_us, longest_us;
 };
 
+/* Streamed responses and WebSockets. Each is also a call, which ends at its head. */
+struct jsl_stream_tally {
+	uint64_t open, failed;
+};
+
 struct jsl_counts {
 	const struct jsl_catalog *catalog;
 	struct jsl_catalog_observer observer;
@@ -38,6 +43,7 @@ struct jsl_counts {
 	struct jsl_list all;
 	struct jsl_function_counts *labelled[JSL_COUNTS_LABELS];
 	struct jsl_tally others;
+	struct jsl_stream_tally other_streams;
 	uint64_t deleted_calls; /* in the open step, of functions that are gone */
 	/* Of the cluster, by label, for the next metrics. */
 	uint64_t instances[JSL_COUNTS_LABELS + 1];
@@ -66,6 +72,10 @@ size_t jsl_counts_label(const struct jsl_counts *c, struct jsl_key id);
 /** Count a call that was answered with @status after @us. */
 void jsl_counts_add(struct jsl_counts *c, struct jsl_key id, int status, bool cold,
 		    uint64_t us);
+
+/** Count a streamed response. It has @failed if the function or its worker cut it off. */
+void jsl_counts_begin_stream(struct jsl_counts *c, struct jsl_key id);
+void jsl_counts_end_stream(struct jsl_counts *c, struct jsl_key id, bool failed);
 
 /** Count the ended job of a schedule as a call. Only one gateway hears of it (S21). */
 void jsl_counts_add_scheduled(struct jsl_counts *c, const struct jsl_outcome *o);

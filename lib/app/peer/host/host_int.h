@@ -190,6 +190,8 @@ void host__free_instances(struct host *h);
 bool host__log_key(const struct host *h, const char *name, uint64_t owner,
 		   uint64_t identity, struct jsl_logs_key *ret_key);
 void host__free_logs(struct host *h);
+/** Add the encoded Note of a gateway to the log of its function. */
+void host__log_note(const struct host *h, struct jsl_bytes encoded);
 void host__log_init(struct host_instance *i);
 void host__log_deinit(struct host_instance *i);
 /** Send the held and all further lines of @i to the log of its committed version. */

@@ -94,6 +94,30 @@ void host__free_logs(struct host *h)
 	jsl_logs_free(h->logs);
 }
 
+void host__log_note(const struct host *h, struct jsl_bytes encoded)
+{
+	ProtobufCBinaryData bytes = {encoded.len, (uint8_t *)encoded.data};
+	jsl_autorelease Functions__Note *note = NULL;
+	struct jsl_logs_entry entry = {.time_us = jsl_wall_us(),
+				       .worker = h->owner->self->id,
+				       .stream = FUNCTIONS__STREAM__NOTE};
+	const struct host_version *v;
+	struct jsl_function_log *log;
+
+	if (encoded.len <= JSL_LOGS_TEXT_MAX)
+		note = jsl_store_unpack(&functions__note__descriptor, bytes);
+	v = note != NULL ? host__version(h, note->number) : NULL;
+	if (v == NULL || !v->has_log_key)
+		return;
+	entry.version = v->settings.version;
+	entry.request_id = note->request_id;
+	entry.text = (struct jsl_bytes){note->text, strlen(note->text)};
+	log = jsl_logs_open(h->logs, &v->log_key);
+	if (log != NULL)
+		jsl_logs_append(log, entry);
+	jsl_logs_close(log);
+}
+
 /* ---- the log of an instance ---- */
 
 void host__log_init(struct host_instance *i)

@@ -182,6 +182,12 @@ static bool check_kind(struct jsl_store *s, struct jsl_store_waiter *w,
 			s, w, STORE__CODE__BAD_REQUEST,
 			"health_path: only a server has a health path; add server "
 			"(--server), or remove health_path (--health-path)");
+	else if (r->has_max_streams && !r->server)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"max_streams: only a server has this field; each stream of a "
+			"handler "
+			"needs a thread, so raise concurrency (--concurrency) instead");
 	return !w->replied;
 }
 

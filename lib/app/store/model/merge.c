@@ -131,6 +131,7 @@ static void drop_replaced_entry(Store__Request *kept, const Store__Request *own)
 		kept->has_event = false;
 	} else {
 		kept->has_port = false;
+		kept->has_max_streams = false;
 		kept->health_path = NULL;
 	}
 }
