@@ -261,6 +261,22 @@ await test("a call is checked, can be stopped, and works as a command", async ()
 	assert.equal(await page.textContent("#fn-answer-body"), `${output}`);
 });
 
+await test("a stream is shown as it arrives, and never looks complete when it is not", async () => {
+	const source = readFileSync(`${process.env.JSL_SRC}/tests/lib/fixture/Streamer.java`, "utf8");
+	await api("PUT", "functions/feed", { source, concurrency: 4 });
+	const page = await open(`${OPEN_URL}/#functions/feed`, { expected: /net::ERR_/ });
+	await call(page, "/events", "streaming");
+	await sees(page, "#fn-answer-body", "data: 20");
+	await press(page, "Stop");
+	await sees(page, "#fn-answer", "You have stopped");
+	await sees(page, "#fn-answer-body", "data: 20");
+	await call(page, "/download", "200");
+	await sees(page, "#fn-answer", "too large for the console");
+	await call(page, "/download?bytes=9000000&end=throw", "200");
+	await sees(page, "#fn-answer", "cut off");
+	await api("DELETE", "functions/feed");
+});
+
 await test("a program gets its input, and shows its failure", async () => {
 	await api("PUT", "functions/twice", { source: program("System.out.print(2 * new java.util.Scanner(System.in).nextInt());") });
 	const page = await open(`${OPEN_URL}/#functions/twice`, { expected: /status of 502/ });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Shows the answer to a call. The header JSL-Error tells jsl's errors from the function's answers.
-import { $, el, small } from "../dom.js";
+import { $, el, fill, small } from "../dom.js";
 import { duration, size, visible } from "../format.js";
 import { owns } from "../session.js";
 import { download } from "../transfer.js";
@@ -11,6 +11,12 @@ const CAUSE_CHARS = 32 * 1024;
 const REDIRECT =
 	"The function has answered with a redirect. Browsers hide its status and its target, " +
 	"so add --include to the command for curl to see them.";
+const INCOMPLETE = {
+	open: "The response is still arriving. Choose Stop to close it.",
+	stopped: "You have stopped the response before its end.",
+	cut: "The body was cut off, or does not fit its Content-Encoding.",
+	large: "The body is too large for the console. Use the command for curl to get all of it.",
+};
 
 let showsHeaders = false; // The user's choice holds for the next answers.
 
@@ -18,7 +24,7 @@ const textBox = (text, tone = "") => el("pre", { className: `fn-text ${tone}`, t
 const remark = text => el("p", "fn-padded", small(text));
 
 function show(verdict, parts, foot) {
-	$("fn-verdict").replaceChildren(...verdict);
+	fill($("fn-verdict"), verdict);
 	$("fn-answer-parts").replaceChildren(...parts);
 	$("fn-answer-foot").replaceChildren(...foot);
 }
@@ -28,14 +34,14 @@ export function showNoAnswer(status, tone, text = "") {
 }
 
 /** @param {CallAnswer} answer */
-function verdictOf({ response: { status, statusText, headers }, ms }) {
+function verdictOf({ response: { status, statusText, headers }, state, ms }) {
 	const tone = status < 400 ? "good" : status < 500 ? "busy" : "bad";
 	const version = headers.get("JSL-Version");
 	const start = headers.get("JSL-Cold") === "true" ? "cold start" : "warm";
 	const ran = version ? [start, `version ${version}`] : [];
 	return [
 		el("span", `mark ${tone}`, `${status} ${statusText}`.trim()),
-		small([duration(ms), ...ran].join(" · ")),
+		small([state === "open" ? "streaming" : duration(ms), ...ran].join(" · ")),
 	];
 }
 
@@ -67,15 +73,15 @@ function problemParts(code, { detail = "", trace, job }) {
 }
 
 /** @param {CallAnswer} answer */
-function bodyParts({ response: { headers }, bytes }) {
-	if (!bytes) return [remark("The body was cut off, or does not fit its Content-Encoding.")];
+function bodyParts({ response: { headers }, bytes, state }) {
 	const code = headers.get("JSL-Error");
 	if (code) return problemParts(code, parseProblem(bytes));
-	if (!bytes.length) return [remark("The body is empty.")];
+	if (!bytes.length) return [remark(INCOMPLETE[state] ?? "The body is empty.")];
 	const { text, shown, isBinary } = preview(bytes, headers.get("Content-Type") ?? "");
 	const remarks = [
+		INCOMPLETE[state],
 		isBinary && "The body is not text.",
-		shown < bytes.length && `These are the first ${size(shown)}. Download has all of it.`,
+		shown < bytes.length && `These are the first ${size(shown)}. Download has the rest.`,
 	].filter(Boolean);
 	const box = Object.assign(textBox(text), { id: "fn-answer-body" });
 	return remarks.length ? [remark(remarks.join(" ")), box] : [box];
@@ -87,7 +93,7 @@ function bodyParts({ response: { headers }, bytes }) {
  */
 function footOf({ response: { headers }, bytes }, fn) {
 	const parts = [];
-	if (bytes?.length) {
+	if (bytes.length) {
 		const onclick = () => download(`${fn.name}-answer`, [bytes], "application/octet-stream");
 		parts.push(el("button", { onclick }, `Download ${size(bytes.length)}`));
 	}

@@ -7,8 +7,10 @@ import { copy } from "../transfer.js";
 import { showAnswer, showNoAnswer } from "./answer.js";
 import { current } from "./current.js";
 import { curlCommand, parseCall, takesBody } from "./message.js";
+import { receive } from "./receive.js";
 
 const COMMAND_CHARS = 2000;
+const STOPPED = "A handler finishes a call that it has begun. A program ends.";
 
 /** @type {AbortController | null} Stops the open call. */
 let stopper = null;
@@ -73,16 +75,6 @@ function requestOf({ url, method, headers, body }, signal) {
 	return request;
 }
 
-/** @returns {Promise<CallAnswer>} */
-async function exchange(request) {
-	const start = performance.now();
-	const response = await fetch(request).catch(() => {
-		throw Error("The gateway does not answer. The call may have run.");
-	});
-	const buffer = await response.arrayBuffer().catch(() => null);
-	return { response, bytes: buffer && new Uint8Array(buffer), ms: performance.now() - start };
-}
-
 /** @param {AbortController | null} next */
 function setStopper(next) {
 	stopper?.abort();
@@ -94,23 +86,21 @@ function setStopper(next) {
 async function send() {
 	const mine = new AbortController();
 	const fn = current();
+	const show = answer => {
+		if (stopper === mine) showAnswer(answer, fn);
+	};
 	setStopper(mine);
 	showNoAnswer("Calling…", "busy");
 	try {
-		const answer = await exchange(requestOf(readCall(), mine.signal));
-		if (stopper === mine) showAnswer(answer, fn);
+		show(await receive(requestOf(readCall(), mine.signal), show));
 	} catch (error) {
-		if (stopper === mine) showNoAnswer("No answer", "bad", error.message);
+		if (!mine.signal.aborted) showNoAnswer("No answer", "bad", error.message);
+		else if (stopper === mine) showNoAnswer("Stopped", "", STOPPED);
 	}
 	if (stopper !== mine) return;
 	setStopper(null);
 	// On a narrow screen the answer is below the request.
 	$("fn-verdict").scrollIntoView({ block: "nearest" });
-}
-
-function stop() {
-	setStopper(null);
-	showNoAnswer("Stopped", "", "A handler finishes a call that it has begun. A program ends.");
 }
 
 /** A version or alias that is gone stays chosen, so that no other one gets the call. */
@@ -155,7 +145,7 @@ export const callTab = {
 $("fn-request").oninput = showRequest;
 $("fn-request").onsubmit = event => {
 	event.preventDefault();
-	if (stopper) stop();
+	if (stopper) stopper.abort();
 	else send();
 };
 $("fn-request").onkeydown = event => {

@@ -28,6 +28,8 @@ const DETAILS = {
 	network: { example: "db.example:5432" },
 	port: { usual: 8080, applies: fn => isApplication(fn) && fn.kind === "server" },
 	health_path: { example: "/health", applies: fn => fn.kind === "server" },
+	max_streams: { applies: fn => fn.kind === "server" },
+	max_body_mb: { label: "Raised request limit", unit: "MB" },
 	main_jar: { applies: fn => Boolean(fn.request?.main_jar) },
 	class_path: { type: "lines", applies: fn => fn.request?.class_path?.length > 0 },
 	jvm_options: { type: "lines", example: "-Dstage=live", applies: mayBeApplication },

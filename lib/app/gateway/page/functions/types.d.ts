@@ -119,8 +119,9 @@ interface CallRequest extends Record<"url" | "method" | "body", string> {
 
 interface CallAnswer {
 	response: Response;
-	/** null if the browser could not read the body. */
-	bytes: Uint8Array<ArrayBuffer> | null;
+	/** The part of the body that has arrived. */
+	bytes: Uint8Array<ArrayBuffer>;
+	state: "open" | "complete" | "stopped" | "cut" | "large";
 	ms: number;
 }
 
