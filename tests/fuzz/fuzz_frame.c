@@ -19,6 +19,7 @@ static void check_again(const struct jsl_wire_frame *f)
 	struct jsl_wire_frame again;
 
 	MUST(jsl_wire_frame_payload(f, &payload) == 0);
+	MUST(jsl_wire_frame_part(f, payload).len == jsl_blob_len(payload));
 	MUST(jsl_wire_frame_encode(f, &first) == 0);
 	MUST(jsl_wire_frame_decode(first.data, first.len, payload, &again) == 0);
 	MUST(jsl_wire_frame_encode(&again, &second) == 0);
@@ -34,7 +35,7 @@ static void take(struct jsl_io_framer *f)
 	struct jsl_wire_frame frame;
 
 	if (jsl_wire_frame_decode(f->head, f->head_len, f->payload, &frame) == 0) {
-		if (frame.type == JSL_WIRE_HELLO)
+		if (frame.type == JSL_WIRE_HELLO || frame.type == JSL_WIRE_REQUEST_HELLO)
 			f->max = OPEN_MAX;
 		check_again(&frame);
 		jsl_wire_frame_deinit(&frame);

@@ -15,6 +15,7 @@ io_tests += \
 	%D%/test_node_opts \
 	%D%/test_node_quorum \
 	%D%/test_node_requests \
+	%D%/test_node_streams \
 	%D%/test_node_restore \
 	%D%/test_node_service \
 	%D%/test_node_snapshot \
@@ -37,6 +38,7 @@ EXTRA_DIST += %D%/free_addr.h %D%/loop.h %D%/node_ends.h %D%/remove_dir.h \
 %C%_test_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
 %C%_test_record_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=nanosleep
 %C%_test_node_snapshot_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc
+%C%_test_node_streams_SOURCES = %D%/test_node_streams.c $(stream_ends)
 %C%_test_node_work_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=jsl_io_busy_poll_heard
 io_tests += %D%/test_http %D%/test_monitoring %D%/test_http_slow %D%/test_http_smuggle \
 	%D%/test_http_pump %D%/test_http_stream %D%/test_https %D%/test_notify

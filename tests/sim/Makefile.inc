@@ -87,9 +87,12 @@ sim_tests += %D%/test_sim_linear
 sim_tests += %D%/test_sim_request
 %C%_test_sim_request_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc
 %C%_test_sim_request_SOURCES = \
+	$(stream_ends) \
 	%D%/options.c %D%/options.h \
 	%D%/request_net.c \
 	%D%/request_programs.c \
+	%D%/request_stories.c \
+	%D%/request_streams.c \
 	%D%/request_world.h \
 	%D%/test_sim_request.c
 

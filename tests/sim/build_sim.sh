@@ -26,7 +26,7 @@ sources() {
 	voters) sources election | sed 's/test_sim_election/test_sim_voters/' && return ;;
 	queue) echo "$src"/lib/queue/*.c "$src"/tests/sim/sim_queue*.c ;;
 	needs) echo "$src"/lib/{base,queue}/*.c "$src"/tests/unit/test_queue_needs.c && return ;;
-	request) echo "$src"/lib/request/*.c "$src"/tests/sim/{request_*,options}.c ;;
+	request) echo "$src"/lib/request/*.c "$src"/tests/{lib/stream_ends,sim/{request_*,options}}.c ;;
 	journal) echo "$src"/lib/journal/*.c "$src"/tests/sim/{journal_*,options}.c ;;
 	files) echo "$src"/lib/{base,journal}/*.c "$src"/tests/unit/test_journal_files.c && return ;;
 	disk)

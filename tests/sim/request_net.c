@@ -7,13 +7,20 @@
 
 #include <errno.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "request_world.h"
 
 static size_t bytes_of(const struct jsl_request_message *m)
 {
 	return jsl_blob_len(m->data) + m->piece.len;
+}
+
+static enum jsl_requests_lane_id lane_of(const struct jsl_request_message *m)
+{
+	if (m->kind == JSL_REQUEST_FLOW)
+		return m->piece.len > JSL_FLOW_SHORT_MAX ? JSL_REQUESTS_BULK
+							 : JSL_REQUESTS_SHORT;
+	return m->kind == JSL_REQUEST_PIECE ? JSL_REQUESTS_LARGE : JSL_REQUESTS_SMALL;
 }
 
 static struct packet *push(struct pipe *p)
@@ -32,13 +39,14 @@ static struct packet *pop(struct pipe *p)
 	if (it == NULL)
 		return NULL;
 	p->first = it->next;
-	p->bytes[it->m.kind == JSL_REQUEST_PIECE] -= bytes_of(&it->m);
+	p->bytes[lane_of(&it->m)] -= bytes_of(&it->m);
 	return it;
 }
 
 static void packet_free(struct packet *it)
 {
 	jsl_blob_unref(it->m.data);
+	jsl_blob_unref(it->m.source);
 	free(it);
 }
 
@@ -80,20 +88,22 @@ static void send_on(void *arg, uint64_t link, const struct jsl_request_message *
 	struct node *n = arg;
 	struct conn *c = &n->w->conns[link];
 	struct pipe *p = &c->from[end_of(n, link)];
-	bool large = m->kind == JSL_REQUEST_PIECE;
+	enum jsl_requests_lane_id lane = lane_of(m);
+	size_t max = m->kind == JSL_REQUEST_FLOW ? JSL_FLOW_DATA_MAX : PIECE;
 	struct packet *it;
 
 	n->w->hash = (n->w->hash ^ m->number ^ link << 32) * UINT64_C(0x100000001b3);
+	streams_observe(n->w, link, end_of(n, link), m);
 	if (c->broken)
 		return;
-	if (bytes_of(m) > PIECE || p->bytes[large] + bytes_of(m) >= WINDOW + PIECE)
+	if (bytes_of(m) > max ||
+	    (bytes_of(m) > 0 && p->bytes[lane] >= n->w->opts.window_bytes[lane]))
 		world_fail(n->w, "D3: link %d buffers more than a window", (int)link);
-	p->bytes[large] += bytes_of(m);
+	p->bytes[lane] += bytes_of(m);
 	it = push(p);
 	it->m = *m;
 	jsl_blob_ref(m->data);
-	if (large)
-		it->m.piece.data = memcpy(it->piece, m->piece.data, m->piece.len);
+	jsl_blob_ref(m->source);
 }
 
 static void close_end(void *arg, uint64_t link)
@@ -103,22 +113,45 @@ static void close_end(void *arg, uint64_t link)
 	n->w->conns[link].has[end_of(n, link)] = false;
 }
 
+static int new_stream(void *arg, struct jsl_stream **ret_s,
+		      struct jsl_stream_writer **ret_w)
+{
+	struct node *n = arg;
+
+	return stream_loop_new(&n->w->loop, ret_s, ret_w);
+}
+
+static void wake(void *arg)
+{
+	struct node *n = arg;
+
+	n->woken = true;
+}
+
 const struct jsl_requests_io net_io = {
-	.connect = connect_to, .send = send_on, .close = close_end};
+	.connect = connect_to,
+	.send = send_on,
+	.close = close_end,
+	.new_stream = new_stream,
+	.wake = wake,
+};
 
 static void deliver(struct world *w, uint64_t link, int end, const struct packet *it)
 {
 	struct conn *c = &w->conns[link];
 	struct jsl_requests *core = w->nodes[c->node[end]].core;
+	bool takes_streams = !w->nodes[c->node[!end]].old;
 
 	if (it->hello && end == 1) {
 		c->has[1] = true;
 		push(&c->from[1])->hello = true;
 		jsl_requests_accept(
 			core, link,
-			(struct jsl_queue_node){(uint64_t)c->node[0] + 1, c->boot}, true);
+			(struct jsl_queue_node){(uint64_t)c->node[0] + 1, c->boot},
+			takes_streams);
 	} else if (it->hello) {
-		jsl_requests_connected(core, link, world_name(w, c->node[1]), true);
+		jsl_requests_connected(core, link, world_name(w, c->node[1]),
+				       takes_streams);
 	} else if (jsl_requests_receive(core, w->now_us, link, &it->m) < 0) {
 		world_fail(w, "a message on link %d breaks the protocol", (int)link);
 	}

@@ -54,38 +54,60 @@ struct ask *program_ask(struct world *w, struct ask plan)
 {
 	struct ask *a = &w->asks[w->n_asks];
 	struct jsl_blob *data = payload((int)w->n_asks++, plan.size);
+	struct jsl_stream *stream;
 	int r;
 
 	*a = plan;
+	a->from_boot = w->nodes[a->from].boot;
+	stream = flow_open(w, a, UP);
 	world_starve(w, true);
 	r = jsl_requests_ask(w->nodes[a->from].core, w->now_us, world_name(w, a->to),
-			     data, NULL, a->deadline_us,
+			     data, stream, a->deadline_us,
 			     (struct jsl_requests_caller){.arg = a}, &a->id);
 	world_starve(w, false);
 	a->open = r == 0;
 	a->unsent = r < 0;
+	jsl_stream_unref(stream);
 	jsl_blob_unref(data);
 	return a;
 }
 
 void program_cancel(struct world *w, struct ask *a)
 {
-	if (a->open)
+	if (a->from_boot == w->nodes[a->from].boot)
 		jsl_requests_cancel(w->nodes[a->from].core, w->now_us, a->id);
 	a->open = false;
 }
 
 void program_reply(struct world *w, struct ask *a)
 {
+	struct jsl_requests *core = w->nodes[a->to].core;
+	struct jsl_stream *stream;
 	struct jsl_blob *data;
+	int r;
 
 	if (!a->served)
 		return;
 	data = payload(number_of(w, a), a->reply_size);
+	stream = flow_open(w, a, DOWN);
+	world_starve(w, true);
+	r = jsl_requests_reply(core, a->served_id, data, stream);
+	world_starve(w, false);
+	if (r == -EOPNOTSUPP && w->nodes[a->from].old) {
+		a->flows[DOWN].planned = false;
+		r = jsl_requests_reply(core, a->served_id, data, NULL);
+	}
 	a->served = false;
-	a->replied =
-		jsl_requests_reply(w->nodes[a->to].core, a->served_id, data, NULL) == 0;
+	a->replied = r == 0;
+	jsl_stream_unref(stream);
 	jsl_blob_unref(data);
+}
+
+void program_abort(struct world *w, struct ask *a)
+{
+	if (a->to_boot == w->nodes[a->to].boot)
+		jsl_requests_abort(w->nodes[a->to].core, a->served_id);
+	a->served = false;
 }
 
 /* ---- notices ---- */
@@ -93,6 +115,7 @@ void program_reply(struct world *w, struct ask *a)
 static void ended(struct world *w, const struct jsl_requests_notice *it)
 {
 	struct ask *a = it->caller.arg;
+	const struct jsl_stream_writer *writer = a->flows[UP].source.writer;
 	int number = number_of(w, a);
 
 	if (!a->open || a->id != it->id)
@@ -107,8 +130,13 @@ static void ended(struct world *w, const struct jsl_requests_notice *it)
 	a->open = false;
 	a->unsent = !it->sent;
 	a->err = it->err;
-	w->replies += it->err == 0;
-	w->errors += it->err != 0;
+	w->tally->replies += it->err == 0;
+	w->tally->errors += it->err != 0;
+	if (it->err == 0)
+		flow_arrive(w, a, DOWN, it->stream);
+	if (it->stream == NULL && writer != NULL && jsl_stream_room(writer) != -EPIPE)
+		world_fail(w, "D8: request %d ends, but the node keeps its stream",
+			   number);
 }
 
 static void arrived(struct world *w, int node, const struct jsl_requests_notice *it)
@@ -126,6 +154,8 @@ static void arrived(struct world *w, int node, const struct jsl_requests_notice 
 			   number);
 	a->arrived = a->served = true;
 	a->served_id = it->id;
+	a->to_boot = w->nodes[node].boot;
+	flow_arrive(w, a, UP, it->stream);
 }
 
 static void cancelled(struct world *w, int node, uint64_t id)
@@ -151,26 +181,32 @@ void program_listen(struct world *w, int node)
 		else
 			cancelled(w, node, it.id);
 		jsl_blob_unref(it.data);
+		jsl_stream_unref(it.stream);
 	}
 }
 
 /* D4, as the program sees it once it has all notices. */
 void program_check_bounds(const struct world *w, int node)
 {
-	size_t calls[NODES + 1] = {0}, large[NODES + 1] = {0};
+	size_t calls[NODES + 1] = {0}, streams[NODES + 1] = {0}, large[NODES + 1] = {0};
 
 	for (const struct ask *a = w->asks; a < w->asks + w->n_asks; a++) {
+		size_t *count = a->flows[UP].planned ? streams : calls;
+
 		if (!a->served || a->to != node)
 			continue;
-		calls[a->from]++, calls[NODES]++;
+		count[a->from]++, count[NODES]++;
 		large[a->from] += a->size > PIECE ? a->size : 0;
 		large[NODES] += a->size > PIECE ? a->size : 0;
 	}
 	for (int from = 0; from < NODES; from++)
 		if (calls[from] > w->opts.max_calls_each ||
+		    streams[from] > w->opts.max_streams_each ||
 		    large[from] > w->opts.max_bytes / 2)
 			world_fail(w, "D4: node %d holds too much of node %d", node,
 				   from);
 	if (calls[NODES] > w->opts.max_calls || large[NODES] > w->opts.max_bytes)
 		world_fail(w, "D4: node %d holds too much", node);
+	if (streams[NODES] > w->opts.max_streams)
+		world_fail(w, "D4: node %d has too many streams", node);
 }

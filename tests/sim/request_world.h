@@ -9,32 +9,36 @@
  *
  *	request_net.c       connections; checks their windows (D3)
  *	request_programs.c  the programs on the nodes; checks their callbacks (D1, D4, D5)
+ *	request_streams.c   their streams; checks bytes, credit and ends (D7, D8)
+ *	request_stories.c   streams that compete, stall and cheat after the faults
  *	test_sim_request.c  faults; who passes whom; the end of a seed (D2, D3, D6)
  */
 
+#include "../lib/stream_ends.h"
+#include "../lib/stream_loop.h"
 #include "base/rng.h"
 #include "request/requests.h"
 
 #define NODES	    4
-#define ASKS_MAX    600
+#define ASKS_MAX    620
 #define CONNS_MAX   (ASKS_MAX + 1)
 #define PIECE	    64
 #define WINDOW	    256
 #define PAYLOAD_MAX (12 * PIECE)
 #define IDLE_US	    UINT64_C(20000)
 #define NO_DEADLINE UINT64_MAX
+#define BUDGET	    (128u << 10)
 
 struct packet {
 	struct packet *next;
 	bool hello;
-	struct jsl_request_message m; /* owns its data */
-	uint8_t piece[PIECE];
+	struct jsl_request_message m; /* owns its data and source */
 };
 
 /* One direction of a connection. */
 struct pipe {
 	struct packet *first, *last;
-	size_t bytes[2]; /* of small and of large payloads in it */
+	size_t bytes[JSL_REQUESTS_LANES];
 };
 
 /* Its number is that of its link, at both ends. End 0 has opened it. */
@@ -44,6 +48,19 @@ struct conn {
 	bool has[2];	     /* the core at this end knows the link */
 	bool broken;	     /* nothing arrives any more */
 	struct pipe from[2]; /* what this end has sent */
+};
+
+/* The stream of a request and the stream of a reply, by the end that sends it. */
+enum direction { UP, DOWN };
+
+/* What the world knows of one stream. */
+struct flow {
+	bool planned;
+	struct source source;
+	struct sink sink;
+	uint64_t granted, sent; /* bytes, by the frames on its link */
+	uint64_t window;	/* the most that was granted and not yet read */
+	bool cheats;		/* its sender has credit that was never granted */
 };
 
 /* What the world knows of one request. */
@@ -58,6 +75,9 @@ struct ask {
 	bool served;  /* the server's program owes a reply */
 	bool replied;
 	int err; /* of its end */
+	uint64_t from_boot, to_boot;
+	uint64_t link; /* 0: nothing has been sent */
+	struct flow flows[2];
 };
 
 struct node {
@@ -65,6 +85,12 @@ struct node {
 	struct jsl_requests *core;
 	uint64_t boot;
 	bool serves;
+	bool old; /* it knows no streams */
+	bool woken;
+};
+
+struct tally {
+	unsigned replies, errors, complete, cut;
 };
 
 struct world {
@@ -77,7 +103,8 @@ struct world {
 	uint64_t n_conns; /* the last number */
 	struct ask asks[ASKS_MAX];
 	size_t n_asks;
-	unsigned replies, errors;
+	struct stream_loop loop;
+	struct tally *tally;
 };
 
 static inline uint64_t world_rand(struct world *w, uint64_t below)
@@ -98,6 +125,13 @@ void world_starve(struct world *w, bool on);
 /** Never fails. */
 void *world_calloc(size_t size);
 
+/** Each connection carries one packet in each direction. False: nothing has moved. */
+bool world_round_trip(struct world *w);
+void world_settle(struct world *w);
+void world_pass_time(struct world *w, uint64_t us);
+/** Replies to all requests and finishes all streams, which must then end. */
+void world_finish(struct world *w);
+
 /* request_net.c */
 extern const struct jsl_requests_io net_io;
 /** Delivers one packet, or the news that a connection has ended. False: none waits. */
@@ -112,8 +146,30 @@ size_t program_size(struct world *w);
 struct ask *program_ask(struct world *w, struct ask plan);
 void program_cancel(struct world *w, struct ask *a);
 void program_reply(struct world *w, struct ask *a);
+void program_abort(struct world *w, struct ask *a);
 /** Takes the notices of @node. */
 void program_listen(struct world *w, int node);
 void program_check_bounds(const struct world *w, int node);
+
+/* request_streams.c */
+struct flow flow_plan(struct world *w);
+/** Starts the source. Returns its stream (given), or NULL if none is planned. */
+struct jsl_stream *flow_open(struct world *w, struct ask *a, enum direction dir);
+/** The program gets @stream, which may be NULL. */
+void flow_arrive(struct world *w, struct ask *a, enum direction dir,
+		 struct jsl_stream *stream);
+/** Makes the sender ignore its credit. */
+void flow_cheat(struct world *w, struct ask *a, enum direction dir);
+void flow_disturb(struct world *w, struct ask *a);
+/** Checks a message that @end sends. */
+void streams_observe(struct world *w, uint64_t link, int end,
+		     const struct jsl_request_message *m);
+/** Runs one callback of a stream or one woken core. False: none is due. */
+bool streams_step(struct world *w);
+/** Lets all streams run to their ends, and checks them. The network must be at rest. */
+void streams_finish(struct world *w);
+
+/* request_stories.c */
+void stories_run(struct world *w);
 
 #endif

@@ -18,8 +18,8 @@
 #include "request_world.h"
 
 #define SEEDS 200
-#define STEPS 4000
-#define SPARE 20 /* requests for the time after the faults */
+#define STEPS 5600
+#define SPARE 40 /* requests for the time after the faults */
 
 void world_fail(const struct world *w, const char *fmt, ...)
 {
@@ -69,6 +69,7 @@ static void start_node(struct world *w, int node)
 	n->w = w;
 	n->boot++;
 	n->serves = opts.serves = node < 2 || world_rand(w, 4) > 0;
+	n->old = node == NODES - 1 && w->seed % 5 == 0;
 	opts.arg = n;
 	if (jsl_requests_new(&n->core, &opts) < 0)
 		abort();
@@ -129,7 +130,7 @@ static void cause_fault(struct world *w)
 
 /* ---- random steps ---- */
 
-static void pass_time(struct world *w, uint64_t us)
+void world_pass_time(struct world *w, uint64_t us)
 {
 	w->now_us += us;
 	for (int i = 0; i < NODES; i++) {
@@ -153,6 +154,10 @@ static void ask_at_random(struct world *w)
 	a.reply_size = world_rand(w, 10) == 0 ? 0 : program_size(w);
 	if (world_rand(w, 2) == 0)
 		a.deadline_us = w->now_us + world_rand(w, 2 * IDLE_US);
+	if (!w->nodes[a.from].old && world_rand(w, 4) == 0)
+		a.flows[UP] = flow_plan(w);
+	if (!w->nodes[a.to].old && world_rand(w, a.flows[UP].planned ? 2 : 6) == 0)
+		a.flows[DOWN] = flow_plan(w);
 	(void)program_ask(w, a);
 }
 
@@ -176,7 +181,7 @@ static void deliver_some(struct world *w)
 
 static void step(struct world *w)
 {
-	uint64_t dice = world_rand(w, 200);
+	uint64_t dice = world_rand(w, 280);
 	int node = (int)world_rand(w, NODES);
 
 	if (dice < 1 && w->seed % 4 != 0) {
@@ -191,16 +196,20 @@ static void step(struct world *w)
 		program_listen(w, node);
 		program_check_bounds(w, node);
 		jsl_requests_check(w->nodes[node].core);
+	} else if (dice < 110) {
+		flow_disturb(w, recent_ask(w));
+	} else if (dice < 150) {
+		for (uint64_t n = world_rand(w, 8); n > 0 && streams_step(w); n--)
+			;
 	} else {
 		deliver_some(w);
 	}
-	pass_time(w, world_rand(w, 100));
+	world_pass_time(w, world_rand(w, 100));
 }
 
 /* ---- after the faults ---- */
 
-/* Each connection carries one packet in each direction. False: nothing has moved. */
-static bool round_trip(struct world *w)
+bool world_round_trip(struct world *w)
 {
 	bool moved = false;
 
@@ -209,20 +218,22 @@ static bool round_trip(struct world *w)
 			moved |= net_step(w, link, end);
 	for (int i = 0; i < NODES; i++)
 		program_listen(w, i);
+	while (streams_step(w))
+		moved = true;
 	return moved;
 }
 
-static void settle(struct world *w)
+void world_settle(struct world *w)
 {
-	while (round_trip(w))
+	while (world_round_trip(w))
 		;
 }
 
-static void finish_requests(struct world *w)
+void world_finish(struct world *w)
 {
 	struct ask *const end = w->asks + w->n_asks;
 
-	settle(w);
+	world_settle(w);
 	for (struct ask *a = w->asks; a < end; a++) {
 		if (a->open && a->deadline_us <= w->now_us)
 			world_fail(w, "D1: request %d outlives its timeout",
@@ -232,10 +243,11 @@ static void finish_requests(struct world *w)
 				   (int)(a - w->asks));
 		program_reply(w, a);
 	}
-	settle(w);
+	world_settle(w);
 	for (struct ask *a = w->asks; a < end; a++)
 		if (a->open)
 			world_fail(w, "D1: request %d never ends", (int)(a - w->asks));
+	streams_finish(w);
 }
 
 static struct ask *ask_plainly(struct world *w, size_t size)
@@ -249,14 +261,14 @@ static void check_passing(struct world *w)
 	const struct ask *large, *medium, *small;
 
 	(void)ask_plainly(w, 2); /* opens the link */
-	finish_requests(w);
+	world_finish(w);
 	large = ask_plainly(w, PAYLOAD_MAX);
 	medium = ask_plainly(w, PIECE + 1);
 	small = ask_plainly(w, PIECE);
-	while (!(small->arrived && medium->arrived) && round_trip(w))
+	while (!(small->arrived && medium->arrived) && world_round_trip(w))
 		if (large->arrived || (medium->arrived && !small->arrived))
 			world_fail(w, "D3: a larger request holds up a smaller one");
-	finish_requests(w);
+	world_finish(w);
 	if (!large->replied || large->err != 0 || medium->err != 0 || small->err != 0)
 		world_fail(w, "a request fails after the faults");
 }
@@ -267,22 +279,22 @@ static void check_patience(struct world *w)
 	const struct ask *a = ask_plainly(w, 2);
 	struct jsl_queue_node earlier = world_name(w, 1);
 
-	settle(w);
-	pass_time(w, 2 * IDLE_US);
+	world_settle(w);
+	world_pass_time(w, 2 * IDLE_US);
 	if (!a->open)
 		world_fail(w, "D2: a link with a request is closed as idle");
 	earlier.boot--;
 	jsl_requests_failed(w->nodes[0].core, earlier);
-	settle(w);
+	world_settle(w);
 	if (!a->open)
 		world_fail(w, "D6: the failure of an earlier life ends a request");
-	finish_requests(w);
+	world_finish(w);
 }
 
 static void check_nothing_is_left(struct world *w)
 {
-	pass_time(w, IDLE_US);
-	settle(w);
+	world_pass_time(w, IDLE_US);
+	world_settle(w);
 	for (int i = 0; i < NODES; i++) {
 		struct jsl_requests_stats s = jsl_requests_stats(w->nodes[i].core);
 
@@ -290,38 +302,61 @@ static void check_nothing_is_left(struct world *w)
 			    0 ||
 		    jsl_requests_deadline(w->nodes[i].core) != UINT64_MAX)
 			world_fail(w, "D2: node %d keeps a link or a request", i);
+		if (s.streams != 0 || s.budget_bytes != BUDGET)
+			world_fail(w, "D7: node %d keeps a stream or a window", i);
 	}
 }
 
-static uint64_t simulate(uint64_t seed, unsigned *replies, unsigned *errors)
+static struct jsl_requests_opts opts_of(uint64_t seed)
+{
+	return (struct jsl_requests_opts){
+		.io = &net_io,
+		.seed = seed,
+		.max_calls = seed % 2 ? 12 : 1000,
+		.max_calls_each = seed % 2 ? 6 : 500,
+		.max_streams = seed % 2 ? 12 : 1000,
+		.max_streams_each = seed % 2 ? 7 : 500,
+		.max_bytes = (seed % 3 ? 3 : 100) * PAYLOAD_MAX,
+		.budget_bytes = BUDGET,
+		.piece_bytes = PIECE,
+		.window_bytes = {WINDOW, WINDOW, 8192, 8192},
+		.idle_us = IDLE_US,
+	};
+}
+
+static void count_streams(const struct world *w)
+{
+	for (size_t i = 0; i < 2 * w->n_asks; i++) {
+		const struct sink *sink = &w->asks[i / 2].flows[i % 2].sink;
+
+		w->tally->complete += sink->complete;
+		w->tally->cut += sink->err < 0;
+	}
+}
+
+static uint64_t simulate(uint64_t seed, struct tally *tally)
 {
 	struct world *w = world_calloc(sizeof(*w));
 	uint64_t hash;
 
 	w->seed = seed;
+	w->tally = tally;
+	w->opts = opts_of(seed);
 	jsl_rng_init(&w->rng, seed);
-	w->opts = (struct jsl_requests_opts){.io = &net_io,
-					     .seed = seed,
-					     .max_calls = seed % 2 ? 12 : 1000,
-					     .max_calls_each = seed % 2 ? 6 : 500,
-					     .max_bytes =
-						     (seed % 3 ? 3 : 100) * PAYLOAD_MAX,
-					     .piece_bytes = PIECE,
-					     .window_bytes = {WINDOW, WINDOW},
-					     .idle_us = IDLE_US};
+	stream_loop_init(&w->loop);
 	for (int i = 0; i < NODES; i++)
 		start_node(w, i);
 	for (int i = 0; i < STEPS; i++)
 		step(w);
 	w->healed = true;
-	finish_requests(w);
+	world_finish(w);
 	check_passing(w);
 	check_patience(w);
+	stories_run(w);
 	check_nothing_is_left(w);
 	for (int i = 0; i < NODES; i++)
 		jsl_requests_free(w->nodes[i].core);
-	*replies += w->replies;
-	*errors += w->errors;
+	count_streams(w);
 	hash = w->hash;
 	free(w);
 	return hash;
@@ -329,7 +364,7 @@ static uint64_t simulate(uint64_t seed, unsigned *replies, unsigned *errors)
 
 int main(int argc, char **argv)
 {
-	unsigned replies = 0, errors = 0, unused = 0;
+	struct tally tally = {0}, unused = {0};
 	struct options o = {0};
 	uint64_t first, last;
 
@@ -338,14 +373,14 @@ int main(int argc, char **argv)
 	first = o.seed != 0 ? o.seed : 1;
 	last = o.seed != 0 ? o.seed : o.seeds != 0 ? o.seeds : SEEDS;
 	for (uint64_t seed = first; seed <= last; seed++) {
-		uint64_t hash = simulate(seed, &replies, &errors);
+		uint64_t hash = simulate(seed, &tally);
 
-		if (seed == first && simulate(seed, &unused, &unused) != hash) {
+		if (seed == first && simulate(seed, &unused) != hash) {
 			printf("seed %" PRIu64 " has two histories\n", seed);
 			return EXIT_FAILURE;
 		}
 	}
-	printf("%" PRIu64 " seeds, %u replies, %u errors\n", last - first + 1, replies,
-	       errors);
+	printf("%" PRIu64 " seeds, %u replies, %u errors, %u complete streams, %u cut\n",
+	       last - first + 1, tally.replies, tally.errors, tally.complete, tally.cut);
 	return EXIT_SUCCESS;
 }

@@ -34,6 +34,7 @@ static struct jsl_wire_frame any_hello(struct jsl_rng *rng)
 	h->worker = any_bool(rng);
 	h->submitter = any_bool(rng);
 	h->leading = any_bool(rng);
+	h->streams = any_bool(rng);
 	h->leader =
 		(struct jsl_election_leader){.epoch = any_u64(rng), .id = any_u64(rng)};
 	any_bytes(rng, h->config_hash, sizeof(h->config_hash));
@@ -48,6 +49,7 @@ static void same_hello(const struct jsl_wire_hello *a, const struct jsl_wire_hel
 	SAME(a, b, id);
 	SAME(a, b, boot);
 	SAME(a, b, worker);
+	SAME(a, b, streams);
 	SAME(a, b, submitter);
 	SAME(a, b, leading);
 	SAME(a, b, leader.epoch);
@@ -287,6 +289,37 @@ START_TEST(contradictions_are_malformed)
 }
 END_TEST
 
+START_TEST(a_request_without_a_stream_has_no_new_field)
+{
+	static const uint8_t whole[] = {0x5a, 4, 0x08, 1, 0x10, 7};
+	const struct jsl_wire_frame f = {
+		.type = JSL_WIRE_REQUEST,
+		.request = {.kind = JSL_REQUEST_WHOLE, .number = 7}};
+	struct jsl_wire_head head;
+
+	ck_assert_int_eq(jsl_wire_frame_encode(&f, &head), 0);
+	ck_assert_uint_eq(head.len, sizeof(whole));
+	ck_assert_mem_eq(head.data, whole, sizeof(whole));
+	jsl_wire_head_deinit(&head);
+}
+END_TEST
+
+START_TEST(only_data_of_a_stream_has_a_payload)
+{
+	uint8_t head[] = {0x5a, 4, 0x08, JSL_REQUEST_FLOW, 0x40, JSL_FLOW_DATA};
+	struct jsl_blob *payload = jsl_blob_new("abc", 3);
+	struct jsl_wire_frame f;
+
+	ck_assert_int_eq(jsl_wire_frame_decode(head, sizeof(head), payload, &f), 0);
+	ck_assert(f.request.source == payload && f.request.piece.len == 3);
+	for (head[5] = JSL_FLOW_END; head[5] <= JSL_FLOW_STOP; head[5]++)
+		ck_assert_int_eq(jsl_wire_frame_decode(head, sizeof(head), payload, &f),
+				 JSL_E_MALFORMED);
+	ck_assert_int_eq(decode(head, sizeof(head)), JSL_WIRE_UNKNOWN);
+	jsl_blob_unref(payload);
+}
+END_TEST
+
 START_TEST(swarm_of_tiny_items_hits_the_arena)
 {
 	enum { INNER = 200000 }; /* items of 3 bytes, each far larger in memory */
@@ -310,4 +343,5 @@ SUITE_MAIN("wire frame", every_queue_message_comes_out_as_it_went_in,
 	   hello_of_other_versions_or_clusters_is_refused,
 	   full_inventory_fits_one_more_does_not, payload_beyond_the_limit_is_refused,
 	   truncated_anywhere_is_refused, unknown_kinds_are_positive_and_fields_skipped,
-	   contradictions_are_malformed, swarm_of_tiny_items_hits_the_arena)
+	   contradictions_are_malformed, a_request_without_a_stream_has_no_new_field,
+	   only_data_of_a_stream_has_a_payload, swarm_of_tiny_items_hits_the_arena)
