@@ -9,6 +9,7 @@ examples_programs = \
 	%D%/own_loop \
 		%D%/singleton \
 	%D%/table \
+	%D%/upper \
 	%D%/watch
 examples_scripts = \
 	%D%/cksum.sh \
@@ -16,7 +17,8 @@ examples_scripts = \
 	%D%/java_dir.sh \
 	%D%/outside.sh \
 		%D%/run.sh \
-	%D%/table.sh
+	%D%/table.sh \
+	%D%/upper.sh
 EXTRA_DIST += %D%/example.sh %D%/lock.sh $(examples_scripts)
 EXTRA_DIST += %D%/spring-boot/pom.xml %D%/spring-boot/src
 
@@ -70,3 +72,8 @@ endif
 %C%_table_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_table_LDADD = lib/libjsl.la $(EVENT_LIBS)
 %C%_table_SOURCES = %D%/table.c
+
+%C%_upper_CPPFLAGS = -I$(top_srcdir)/include
+%C%_upper_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
+%C%_upper_LDADD = lib/libjsl.la $(EVENT_LIBS)
+%C%_upper_SOURCES = %D%/upper.c
