@@ -90,6 +90,22 @@ static void on_end(void *arg, const struct jsl_result *why)
 	snprintf(t->detail, sizeof(t->detail), "%s", why->detail);
 }
 
+bool instance_init(struct instance *t, struct fixture *f)
+{
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+
+	*t = (struct instance){.f = f, .opts.on_degraded = keep_degraded};
+	opts.slots = 1;
+	opts.applications = true;
+	return fixture_init_opts(f, &opts);
+}
+
+void instance_deinit(struct instance *t)
+{
+	jsl_instance_free(t->i);
+	fixture_deinit(t->f);
+}
+
 void instance_begin(struct instance *t, struct fixture *f, const char *source)
 {
 	struct jsl_bytes file = {source, strlen(source)};
@@ -123,6 +139,9 @@ void instance_begin_spec(struct instance *t, struct fixture *f,
 	opts.on_draining = on_draining;
 	opts.on_health = on_health;
 	opts.on_degraded = t->opts.on_degraded;
+	opts.on_head = t->opts.on_head;
+	opts.on_detach = t->opts.on_detach;
+	opts.max_streams = t->opts.max_streams;
 	opts.on_log = on_log;
 	opts.on_end = on_end;
 	jsl_instance_free(t->i);

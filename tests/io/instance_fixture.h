@@ -50,6 +50,11 @@ struct instance {
 	void (*after_answer)(struct instance *t); /* may be NULL */
 };
 
+/** Make a runner for applications, and use keep_degraded(). Returns false after a skip.
+ */
+bool instance_init(struct instance *t, struct fixture *f);
+void instance_deinit(struct instance *t);
+
 /** Start @source with t->opts and the limits of @f, without waiting. */
 void instance_begin(struct instance *t, struct fixture *f, const char *source);
 

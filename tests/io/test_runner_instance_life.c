@@ -40,22 +40,6 @@ static const char handler[] = HANDLER_WITH(
 	"} catch (IOException | OutOfMemoryError e) { answer = \"caught\"; }");
 /* clang-format on */
 
-static bool init(struct fixture *f, struct instance *t)
-{
-	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
-
-	*t = (struct instance){.f = f, .opts.on_degraded = keep_degraded};
-	opts.slots = 1;
-	opts.applications = true;
-	return fixture_init_opts(f, &opts);
-}
-
-static void deinit(struct instance *t)
-{
-	jsl_instance_free(t->i);
-	fixture_deinit(t->f);
-}
-
 static void start(struct instance *t, struct jsl_spec spec)
 {
 	static const struct jsl_bytes source = {handler, sizeof(handler) - 1};
@@ -85,7 +69,7 @@ START_TEST(w7_a_handler_returns_before_it_is_frozen_or_stopped)
 	struct instance t;
 	struct fixture f;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	for (t.opts.concurrency = 1; t.opts.concurrency <= 2; t.opts.concurrency++) {
 		start(&t, (struct jsl_spec){0});
@@ -101,7 +85,7 @@ START_TEST(w7_a_handler_returns_before_it_is_frozen_or_stopped)
 	expect_body(&t, "/linger?1000000", "");
 	expect_end(&t, JSL_STATUS_TIME_LIMIT, "Wall time limit exceeded: 3000 ms");
 	expect_part(t.log, "3 - the handler was cut off");
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
@@ -110,7 +94,7 @@ START_TEST(w6_shutdown_hooks_have_shutdown_ms)
 	struct instance t;
 	struct fixture f;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	start(&t, (struct jsl_spec){0});
 	expect_body(&t, "/hook?2500", "fine");
@@ -126,7 +110,7 @@ START_TEST(w6_shutdown_hooks_have_shutdown_ms)
 	start(&t, (struct jsl_spec){.shutdown_ms = JSL_SPEC_SHUTDOWN_MS_MAX});
 	stop(&t);
 	ck_assert_str_eq(t.log, "");
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
@@ -135,7 +119,7 @@ START_TEST(w6_a_handler_with_a_stuck_thread_serves_while_it_can)
 	struct instance t;
 	struct fixture f;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	t.opts.concurrency = 2;
 	start(&t, (struct jsl_spec){.limits.wall_ms = 3000});
@@ -148,7 +132,7 @@ START_TEST(w6_a_handler_with_a_stuck_thread_serves_while_it_can)
 	ck_assert(!get(&t, "/hang").after_draining);
 	ck_assert(get(&t, "/hang").after_draining);
 	expect_end(&t, JSL_STATUS_TIME_LIMIT, "Wall time limit exceeded: 100 ms");
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
@@ -165,7 +149,7 @@ START_TEST(w6_a_full_disk_or_memory_degrades_it_although_the_error_is_caught)
 	struct instance t;
 	struct fixture f;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	start(&t, (struct jsl_spec){0});
 	call_until_degraded(&t, "/fill", JSL_RUNNER__DISK_FULL);
@@ -187,7 +171,7 @@ START_TEST(w6_a_full_disk_or_memory_degrades_it_although_the_error_is_caught)
 	start(&t, (struct jsl_spec){0});
 	expect_body(&t, "/", "fine");
 	call_until_degraded(&t, "/classes", JSL_RUNNER__EXHAUSTED);
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
@@ -227,7 +211,7 @@ START_TEST(a_frozen_or_busy_instance_has_a_thread_dump)
 	struct fixture f;
 	struct answer a;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	start(&t,
 	      (struct jsl_spec){.env = &(struct jsl_variable){"S", SECRET}, .n_env = 1});
@@ -242,7 +226,7 @@ START_TEST(a_frozen_or_busy_instance_has_a_thread_dump)
 	ck_assert_str_eq(t.log, "1 - hangs\n");
 	ck_assert_int_eq(jsl_instance_threads(t.i, keep_dump, NULL),
 			 0); /* never called */
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
@@ -252,7 +236,7 @@ START_TEST(a_starting_instance_has_a_thread_dump)
 	struct fixture f;
 	static struct dumps d;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	instance_begin(&t, &f,
 		       HANDLER_WITH("H() throws Exception { System.out.println(7);"
@@ -266,7 +250,7 @@ START_TEST(a_starting_instance_has_a_thread_dump)
 	wait_end(&t);
 	ck_assert(d.n == 1 && d.err == -ESHUTDOWN);
 	ck_assert_int_eq(jsl_instance_threads(t.i, keep_dump, &d), -ESHUTDOWN);
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 

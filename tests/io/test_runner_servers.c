@@ -41,22 +41,6 @@ static const char server[] =
 	"} catch (Exception e) {} } }";
 /* clang-format on */
 
-static bool init(struct fixture *f, struct instance *t)
-{
-	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
-
-	*t = (struct instance){.f = f, .opts.on_degraded = keep_degraded};
-	opts.slots = 1;
-	opts.applications = true;
-	return fixture_init_opts(f, &opts);
-}
-
-static void deinit(struct instance *t)
-{
-	jsl_instance_free(t->i);
-	fixture_deinit(t->f);
-}
-
 /** The result is valid until the next call. */
 static const struct jsl_spec *spec_of(const char *how, struct jsl_spec fields)
 {
@@ -82,7 +66,7 @@ START_TEST(w13_any_reaction_to_the_probe_shows_readiness)
 	struct instance t;
 	struct fixture f;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	BEGIN(&t, "responds", .http_probe = 1);
 	wait_ready(&t);
@@ -100,7 +84,7 @@ START_TEST(w13_any_reaction_to_the_probe_shows_readiness)
 	BEGIN(&t, "hangs", .http_probe = 0);
 	wait_ready(&t);
 	ck_assert_str_eq(t.log, "");
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
@@ -109,7 +93,7 @@ START_TEST(w13_a_server_that_ignores_the_probe_is_ready_with_a_warning)
 	struct instance t;
 	struct fixture f;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	t.opts.start_ms = START_MS;
 	BEGIN(&t, "mute", .http_probe = 1);
@@ -122,7 +106,7 @@ START_TEST(w13_a_server_that_ignores_the_probe_is_ready_with_a_warning)
 	expect_part(f.error_output, jsl_instance_warning(t.i));
 	RUN(&f, "mute", .http_probe = 1);
 	ck_assert_str_eq(f.returned, "cold");
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
@@ -131,7 +115,7 @@ START_TEST(w13_a_failed_start_says_how_far_the_server_got)
 	struct instance t;
 	struct fixture f;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	t.opts.start_ms = START_MS;
 	BEGIN(&t, "responds", .health_path = "/typo");
@@ -147,7 +131,7 @@ START_TEST(w13_a_failed_start_says_how_far_the_server_got)
 	t.opts.start_ms = JSL_INSTANCE_START_MS_MAX;
 	BEGIN(&t, "elsewhere", .http_probe = 1);
 	wait_log(&t, "deploy with --port 9000");
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
@@ -157,7 +141,7 @@ START_TEST(w13_the_health_path_is_checked_beside_the_calls)
 	struct fixture f;
 	struct answer a;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	RUN(&f, "responds", .health_path = "/health");
 	ck_assert_str_eq(f.returned, "warm");
@@ -173,7 +157,7 @@ START_TEST(w13_the_health_path_is_checked_beside_the_calls)
 		turn(&f);
 	ck_assert_str_eq(t.health, "GET /health returned 200");
 	ck_assert_int_eq(a.n, 0);
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
@@ -183,7 +167,7 @@ START_TEST(w6_a_call_that_times_out_fails_alone)
 	struct fixture f;
 	struct answer a;
 
-	if (!init(&f, &t))
+	if (!instance_init(&t, &f))
 		return;
 	BEGIN(&t, "responds", .http_probe = 1, .limits.wall_ms = 2000);
 	wait_ready(&t);
@@ -197,7 +181,7 @@ START_TEST(w6_a_call_that_times_out_fails_alone)
 	}
 	expect_degraded(&t, JSL_RUNNER__TIMEOUTS);
 	expect_body(&t, "/", "cold");
-	deinit(&t);
+	instance_deinit(&t);
 }
 END_TEST
 
