@@ -38,7 +38,7 @@ static const char unruly[] = HANDLER_WITH(
 		     "for (int i = 0; i < 20; i++) o.write(b);")
 	AT("/unknown", "forge(10, 23, 21, 7);")
 	AT("/huge", "forge(8 << 20, 23, 21, 7);")
-	AT("/repeat", "forge(10, 23, 21, 1 << 9);")
+	AT("/repeat", "forge(10, 23, 21, 1 << 17);")
 	"if (path.matches(\"/(hang|unknown|huge|repeat)\")) Thread.sleep(1000000);");
 /* clang-format on */
 
@@ -257,7 +257,7 @@ START_TEST(w6_limits_grow_with_the_concurrency_and_stay_for_jobs)
 	}
 	ck_assert_ptr_nonnull(
 		strstr(get(&t, "/limits").body,
-		       "unlimited unlimited 1346371584 1346371584 364 364 "));
+		       "unlimited unlimited 1348468736 1348468736 366 366 "));
 	run(&f, "import java.nio.file.*;" MAIN("System.out.print(" LIMITS ");"));
 	ck_assert_msg(strstr(f.output, " 1073741824 1073741824 104 104 256 256 ") != NULL,
 		      "%s", f.output);

@@ -248,7 +248,8 @@ START_TEST(w19_pages_load_beyond_max_streams)
 		      "with --max-streams");
 	c = stream(plain);
 	fake_agent_wait(&agent, FAKE_WALL_MS);
-	expect_cancel(c, JSL_STATUS_TIME_LIMIT, WALL);
+	expect_cancel(c, JSL_STATUS_TIME_LIMIT,
+		      WALL "; the instance had too many streams, so raise --max-streams");
 	finish(&calls[0]);
 	ck_assert(stream(plain)->is_detached);
 	deinit();
@@ -317,7 +318,8 @@ START_TEST(w19_without_an_idle_timeout_the_whole_call_is_bounded)
 	fake_agent_wait(&agent, FAKE_WALL_MS / 2);
 	SEND(c, DATA, .body = {zeros, 1});
 	fake_agent_wait(&agent, FAKE_WALL_MS / 2);
-	expect_cancel(c, JSL_STATUS_TIME_LIMIT, WALL);
+	expect_cancel(c, JSL_STATUS_TIME_LIMIT,
+		      WALL "; a longer stream needs an API key with hosting");
 	c = stream(bounded);
 	for (size_t n = 0; n <= JSL_ANSWER_BODY_MAX; n += 8192) {
 		ck_assert_int_eq(consume(c), -EAGAIN);

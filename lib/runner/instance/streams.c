@@ -489,6 +489,8 @@ void jsl_runner__streams_take(struct jsl_runner__streams *set,
 {
 	struct jsl_runner__streamed *s;
 
+	if (call->place == JSL_PLACE_AHEAD)
+		return; /* the agent cannot have started it */
 	if (call->streamed == NULL && report->type == JSL_FRAME_HEAD)
 		adopt(set, call, now_us);
 	s = call->streamed;
@@ -591,6 +593,16 @@ void jsl_runner__streams_pump(struct jsl_runner__streams *set, uint64_t now_us)
 
 /* ---- all streamed calls ---- */
 
+/** Explains why wall_ms applies to a response that has begun. */
+static const char *wall_remedy(const struct jsl_runner__streamed *s)
+{
+	if (s->code == 0)
+		return "";
+	if (s->call->idle_ms == 0)
+		return "; a longer stream needs an API key with hosting";
+	return "; the instance had too many streams, so raise --max-streams";
+}
+
 static void time_out(struct jsl_runner__streamed *s, uint64_t now_us,
 		     struct jsl_runner__expiry *expiry)
 {
@@ -605,8 +617,8 @@ static void time_out(struct jsl_runner__streamed *s, uint64_t now_us,
 	} else {
 		expiry->is_slow |=
 			s->code == 0 && !is_uploading(s) && s->call->idle_ms != 0;
-		fail(s, now_us, JSL_STATUS_TIME_LIMIT, JSL_RUNNER__WALL_EXCEEDED,
-		     s->set->opts.wall_ms);
+		fail(s, now_us, JSL_STATUS_TIME_LIMIT, JSL_RUNNER__WALL_EXCEEDED "%s",
+		     s->set->opts.wall_ms, wall_remedy(s));
 	}
 }
 

@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 
 #include "base/util.h"
 #include "runner/job/diagnosis.h"
@@ -110,6 +111,20 @@ static void note_limit(const struct jsl_runner_job *job, struct limit l)
 {
 	note(job, "the function reached the limit of %llu %s; %s",
 	     (unsigned long long)l.value, l.unit, l.remedy);
+}
+
+void jsl_runner__diagnose_streams(const struct jsl_runner_job *job)
+{
+	uint64_t needed = jsl_runner__open_files(&job->attempt.vm->profile);
+	struct rlimit limit;
+
+	if (job->streams > 0 && getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
+	    limit.rlim_max < needed)
+		note(job,
+		     "%u streams need %llu open files, but the worker allows %llu; lower "
+		     "--max-streams, or ask the operator to raise LimitNOFILE",
+		     job->streams, (unsigned long long)needed,
+		     (unsigned long long)limit.rlim_max);
 }
 
 static void diagnose(struct jsl_runner_job *job, unsigned int topic)

@@ -16,7 +16,7 @@ enum {
 		128,	/* beside heap, metaspace and buffers: code, GC, stacks, files */
 	KERNEL_MB = 64, /* page tables, stacks of threads, pipes, bwrap and jsl-box */
 	BOX_PIDS = 8,	/* bwrap and jsl-box */
-	SERVER_THREADS = 4, /* of the agent in an instance, beside one for each call */
+	SERVER_THREADS = 6, /* of the agent in an instance, beside one for each call */
 	CALL_FILES = 4,	    /* further descriptors for each call */
 	STREAM_FILES = 2,   /* both ends of its connection */
 	STREAM_KB = 16,	    /* of the kernel, for these sockets while they are idle */
