@@ -69,6 +69,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/network/relay_copy.c \
 	%D%/network/relay_dial.c \
 	%D%/network/relay_int.h \
+	%D%/network/relay_service.c \
 	%D%/network/sockets.c %D%/network/sockets.h \
 	%D%/pool/fitness.c %D%/pool/fitness.h \
 	%D%/pool/pool.c %D%/pool/pool.h \

@@ -24,6 +24,8 @@
 #define SPEC_SLACK	  (79u << 10)
 #define APPLICATION_SLACK (80u << 10) /* more for the lists of an application */
 #define APPLICATION_FIELD 46	      /* of Spec */
+#define SERVICES_SLACK	  (4u << 10)  /* more for its services */
+#define SERVICES_FIELD	  61
 
 struct spec_box {
 	struct jsl_spec spec; /* must be first: jsl_spec_free() frees the whole */
@@ -149,7 +151,24 @@ struct world {
 	Jsl__Pb__Variable variables[JSL_SPEC_VARIABLES_MAX];
 	Jsl__Pb__Variable *ptrs[JSL_SPEC_VARIABLES_MAX];
 	char *network[JSL_SPEC_DESTINATIONS_MAX];
+	Jsl__Pb__SpecService services[JSL_SPEC_SERVICES_MAX];
+	Jsl__Pb__SpecService *service_ptrs[JSL_SPEC_SERVICES_MAX];
 };
+
+static void services_fill(Jsl__Pb__Spec *pb, struct world *room,
+			  const struct jsl_spec *spec)
+{
+	for (size_t i = 0; i < spec->n_services; i++) {
+		Jsl__Pb__SpecService *service = &room->services[i];
+
+		jsl__pb__spec_service__init(service);
+		service->destination = text_fill(spec->services[i].destination);
+		service->ticket = bytes_fill(spec->services[i].ticket);
+		room->service_ptrs[i] = service;
+	}
+	pb->services = room->service_ptrs;
+	pb->n_services = spec->n_services;
+}
 
 /* The variables and the sockets of the run. */
 static void world_fill(Jsl__Pb__Spec *pb, struct world *room, const struct jsl_spec *spec)
@@ -166,6 +185,7 @@ static void world_fill(Jsl__Pb__Spec *pb, struct world *room, const struct jsl_s
 	pb->n_network = spec->n_network;
 	pb->loopback = spec->loopback != 0;
 	pb->server = spec->server != 0;
+	services_fill(pb, room, spec);
 }
 
 static ProtobufCBinaryData *list_fill(ProtobufCBinaryData *room,
@@ -350,6 +370,22 @@ static int stored_files_read(struct spec_box *box, const Jsl__Pb__Spec *pb)
 	return err;
 }
 
+static int services_read(struct spec_box *box, const Jsl__Pb__Spec *pb)
+{
+	struct jsl_spec_service *services =
+		jsl_wire__arena_alloc(&box->arena, pb->n_services * sizeof(*services));
+
+	if (services == NULL)
+		return JSL_E_LIMIT;
+	for (size_t i = 0; i < pb->n_services; i++) {
+		services[i].destination = pb->services[i]->destination;
+		services[i].ticket = bytes_read(pb->services[i]->ticket);
+	}
+	box->spec.services = services;
+	box->spec.n_services = pb->n_services;
+	return 0;
+}
+
 static int world_read(struct spec_box *box, const Jsl__Pb__Spec *pb)
 {
 	struct jsl_variable *env =
@@ -366,7 +402,7 @@ static int world_read(struct spec_box *box, const Jsl__Pb__Spec *pb)
 	spec->n_network = pb->n_network;
 	spec->loopback = pb->loopback;
 	spec->server = pb->server;
-	return 0;
+	return services_read(box, pb);
 }
 
 static void grading_read(Jsl__Pb__Spec *pb, struct jsl_spec *spec)
@@ -462,6 +498,8 @@ int jsl_spec_decode(struct jsl_spec **ret_spec, const void *data, size_t len)
 		return JSL_E_LIMIT;
 	if (jsl_wire__count(data, len, APPLICATION_FIELD) > 0)
 		size += APPLICATION_SLACK;
+	if (jsl_wire__count(data, len, SERVICES_FIELD) > 0)
+		size += SERVICES_SLACK;
 	box = malloc(sizeof(*box) + size);
 	if (box == NULL)
 		return -ENOMEM;

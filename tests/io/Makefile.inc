@@ -72,7 +72,7 @@ io_tests += %D%/test_disk
 %C%_test_disk_LDADD = lib/app/disk/libjsl-disk.la $(LDADD)
 %C%_test_disk_LDFLAGS = $(AM_LDFLAGS) \
 	-Wl,--wrap=fsync,--wrap=rename,--wrap=sync_file_range
-io_tests += %D%/test_node_ports %D%/test_relay_copy %D%/test_relay_dial
+io_tests += %D%/test_node_ports %D%/test_relay_copy %D%/test_relay_dial %D%/test_relay_service
 %C%_test_node_ports_LDADD = lib/app/peer/libjsl-peer.la lib/app/daemon/libjsl-daemon.la $(LDADD)
 relay_fixture = %D%/relay_fixture.c %D%/relay_fixture.h
 relay_ldflags = $(AM_LDFLAGS) -Wl,--wrap=epoll_ctl,--wrap=event_add
@@ -80,6 +80,8 @@ relay_ldflags = $(AM_LDFLAGS) -Wl,--wrap=epoll_ctl,--wrap=event_add
 %C%_test_relay_copy_LDFLAGS = $(relay_ldflags)
 %C%_test_relay_dial_SOURCES = %D%/test_relay_dial.c $(relay_fixture)
 %C%_test_relay_dial_LDFLAGS = $(relay_ldflags)
+%C%_test_relay_service_SOURCES = %D%/test_relay_service.c $(relay_fixture)
+%C%_test_relay_service_LDFLAGS = $(relay_ldflags)
 io_tests += %D%/test_neighbours
 io_tests += %D%/test_invoker
 %C%_test_invoker_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)

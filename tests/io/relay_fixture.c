@@ -213,6 +213,7 @@ struct sandbox sandbox_new(const char *host)
 	struct sandbox box = {.gate = world.server};
 
 	box.gate.port = 0;
+	route.service.is_set = strcmp(host, "service.test") == 0;
 	snprintf(route.to.host, sizeof(route.to.host), "%s", host);
 	route.listener = box.listener = listen_at(&box.gate, 64);
 	ck_assert_int_eq(

@@ -52,6 +52,7 @@ void world_init(void);
 /** Checks that all descriptors have come back. */
 void world_deinit(void);
 
+/** The host service.test is a service, for which the test sets net.open_service. */
 struct sandbox sandbox_new(const char *host);
 void sandbox_end(struct sandbox *box);
 

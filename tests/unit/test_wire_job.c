@@ -231,11 +231,17 @@ END_TEST
 /* Adds the lists of applications. A class path needs an archive instead of sources. */
 static void check_full_spec(struct jsl_spec in)
 {
+	struct jsl_spec_service services[JSL_SPEC_SERVICES_MAX];
 	const char *texts[JSL_SPEC_CLASS_PATH_MAX];
 	uint8_t first;
 
 	for (size_t i = 0; i < JSL_SPEC_CLASS_PATH_MAX; i++)
 		texts[i] = "a";
+	jsl_spec_free(through_the_wire(&in, &first));
+	for (size_t i = 0; i < JSL_SPEC_SERVICES_MAX; i++)
+		services[i] = (struct jsl_spec_service){"a:1", letter};
+	in.services = services;
+	in.n_services = JSL_SPEC_SERVICES_MAX;
 	jsl_spec_free(through_the_wire(&in, &first));
 	in.application = 1;
 	in.jvm_options = texts;
@@ -317,6 +323,24 @@ START_TEST(variables_and_sockets_come_out_as_they_went_in)
 	ck_assert_int_eq(jsl_spec_encode(&payload, &in), JSL_E_LIMIT);
 	in.n_env = 0;
 	in.n_network = JSL_SPEC_DESTINATIONS_MAX + 1;
+	ck_assert_int_eq(jsl_spec_encode(&payload, &in), JSL_E_LIMIT);
+}
+END_TEST
+
+START_TEST(services_come_out_as_they_went_in)
+{
+	struct jsl_spec_service service = {"stock.test:80", {"a\0b", 3}};
+	const struct jsl_spec in = {
+		.archive = stored, .services = &service, .n_services = 1};
+	uint8_t first;
+	struct jsl_spec *out = through_the_wire(&in, &first);
+	struct jsl_blob *payload;
+
+	ck_assert(out->n_services == 1 && out->services[0].ticket.len == 3);
+	ck_assert_str_eq(out->services[0].destination, service.destination);
+	ck_assert_mem_eq(out->services[0].ticket.data, service.ticket.data, 3);
+	jsl_spec_free(out);
+	service.ticket.len = JSL_SPEC_TICKET_MAX + 1;
 	ck_assert_int_eq(jsl_spec_encode(&payload, &in), JSL_E_LIMIT);
 }
 END_TEST
@@ -892,7 +916,7 @@ SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   w10_older_workers_cannot_ignore_handlers,
 	   stored_files_come_out_as_they_went_in, spec_with_all_lists_full_is_decoded,
 	   variables_and_sockets_come_out_as_they_went_in,
-	   fields_for_grading_come_out_as_they_went_in,
+	   services_come_out_as_they_went_in, fields_for_grading_come_out_as_they_went_in,
 	   fields_of_applications_come_out_as_they_went_in,
 	   older_workers_cannot_ignore_the_settings_of_applications,
 	   older_workers_may_ignore_only_the_default_probe,

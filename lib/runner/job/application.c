@@ -38,7 +38,9 @@ static int check_port(const struct jsl_runner__sockets *s, uint64_t port, char *
 		if (s->to[i].port == port)
 			return jsl_refuse(why, size, -EPERM,
 					  "The server cannot listen on the port of "
-					  "--network %s:%u. Choose another --port",
+					  "%s %s:%u. Choose another --port",
+					  s->services[i].is_set ? "the service"
+								: "--network",
 					  s->to[i].host, s->to[i].port);
 	return 0;
 }

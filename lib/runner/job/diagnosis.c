@@ -22,6 +22,7 @@ enum {
 	CPU,
 	WALL,
 	NATIVE,
+	HOST,
 	PORT
 };
 
@@ -40,6 +41,8 @@ static const struct {
 	{"IOException: File too large", JSL_BOX_LIMIT_DISK},
 	{"inotify watches reached", WATCHES},
 	{"failed to map segment from shared object", NATIVE},
+	{"UnknownHostException", HOST},
+	{"UnresolvedAddressException", HOST},
 };
 
 __attribute__((format(printf, 2, 3))) static void note(const struct jsl_runner_job *job,
@@ -131,7 +134,11 @@ static void diagnose(struct jsl_runner_job *job, unsigned int topic)
 {
 	if (job->launch == NULL || !is_new(job, topic))
 		return;
-	if (topic != NATIVE)
+	if (topic == HOST)
+		note(job, "a host name could not be resolved; if the function needs that "
+			  "host, deploy with --network HOST:PORT, or with --service NAME "
+			  "for another function");
+	else if (topic != NATIVE)
 		note_limit(job, limit_of(job, topic));
 	else if (!job->launch->native && !job->host->native)
 		note(job, "a native library could not be loaded; if the function needs "

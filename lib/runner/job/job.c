@@ -197,9 +197,13 @@ static const char *refusal(const struct jsl_runner__host *host,
 		return "This worker allows no loopback. Its operator can add to "
 		       "jsl.conf: "
 		       "runner { loopback = yes }";
-	for (size_t i = 0; i < s->n_to; i++)
-		if (!jsl_runner__network_admits(&host->network, &s->to[i], why))
+	for (size_t i = 0; i < s->n_to; i++) {
+		if (s->services[i].is_set && host->network.open_service == NULL)
+			return "This runner offers no services";
+		if (!s->services[i].is_set &&
+		    !jsl_runner__network_admits(&host->network, &s->to[i], why))
 			return why;
+	}
 	return NULL;
 }
 

@@ -26,8 +26,10 @@ int jsl_runner__outbound_init(struct jsl_runner__vm *vm)
 	o->routes = calloc(s->n_to, sizeof(*o->routes));
 	if (o->routes == NULL)
 		return -ENOMEM;
-	for (; o->n_routes < s->n_to; o->n_routes++)
+	for (; o->n_routes < s->n_to; o->n_routes++) {
 		o->routes[o->n_routes].to = s->to[o->n_routes];
+		o->routes[o->n_routes].service = s->services[o->n_routes];
+	}
 	return 0;
 }
 

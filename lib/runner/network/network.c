@@ -49,6 +49,9 @@ void jsl_runner__network_init(struct jsl_runner__network *net,
 	net->n_allowed = net->n_lookups = 0;
 	net->reserved = opts->reserved;
 	net->reserved_arg = opts->reserved_arg;
+	net->open_service = opts->open_service;
+	net->cancel_service = opts->cancel_service;
+	net->service_arg = opts->service_arg;
 	net->free_fds = most_fds();
 	net->stats = stats;
 	jsl_list_init(&net->relays);
@@ -59,6 +62,9 @@ int jsl_runner__network_allow(struct jsl_runner__network *net,
 			      const struct jsl_runner_opts *opts, char *errmsg,
 			      size_t size)
 {
+	if (opts->open_service != NULL && opts->cancel_service == NULL)
+		return jsl_refuse(errmsg, size, -EINVAL,
+				  "runner: open_service needs cancel_service");
 	if (opts->n_network == 0)
 		return 0;
 	if (opts->network == NULL || opts->n_network > JSL_RUNNER_NETWORK_MAX)

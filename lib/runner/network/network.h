@@ -25,6 +25,11 @@ struct jsl_runner__network {
 	size_t n_allowed;
 	jsl_runner_reserved_fn reserved; /* NULL: no port is */
 	void *reserved_arg;
+	/* As in the runner's options. */
+	int (*open_service)(void *arg, struct jsl_bytes ticket, struct jsl_stream *output,
+			    jsl_runner_service_fn done, void *tag, void **ret_handle);
+	void (*cancel_service)(void *arg, void *handle);
+	void *service_arg;
 	struct jsl_list relays;
 	struct jsl_list lookups;
 	size_t n_lookups;

@@ -28,7 +28,10 @@ static int add_connection(struct jsl_runner__gate *gate, int fd)
 
 	if (c == NULL)
 		return -ENOMEM;
-	jsl_runner__dial(c);
+	if (gate->service.is_set)
+		jsl_runner__open_service(c);
+	else
+		jsl_runner__dial(c);
 	return 0;
 }
 
@@ -151,9 +154,10 @@ static int open_gates(struct jsl_runner__relay *relay,
 			.listener = {.fd = routes[i].listener, .ready = on_acceptable},
 			.relay = relay,
 			.to = routes[i].to,
+			.service = routes[i].service,
 			.grant = jsl_runner__network_grant(relay->net, &routes[i].to),
 		};
-		if (relay->gates[i].grant == JSL_GRANT_NONE)
+		if (!routes[i].service.is_set && relay->gates[i].grant == JSL_GRANT_NONE)
 			return -EACCES;
 		if (evutil_make_socket_nonblocking(routes[i].listener) < 0)
 			return -errno;

@@ -5,13 +5,15 @@
 /*
  * The way out of a sandbox (W12). Each destination is a listener on the loopback of the
  * sandbox. For each connection that it accepts, the relay looks up the host, checks the
- * addresses, connects to a checked one, and copies bytes in both directions.
+ * addresses, connects to a checked one, and copies bytes in both directions. A connection
+ * to a service gets a pair of streams instead of a server (W22).
  *
  * The program's connect() has succeeded before any of this. So the program sees each
  * failure as a reset, and a note says why.
  */
 
 #include "runner/network/network.h"
+#include "runner/network/sockets.h"
 
 #define JSL_RUNNER__CONNECTIONS_MAX 256 /* of one sandbox */
 
@@ -20,6 +22,7 @@ struct jsl_runner__relay;
 /** A destination, and the socket that listens for it inside the sandbox. */
 struct jsl_runner__route {
 	struct jsl_destination to;
+	struct jsl_runner__service service;
 	int listener;
 };
 

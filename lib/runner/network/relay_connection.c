@@ -6,12 +6,14 @@
 
 #include "config.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 
+#include "base/cleanup.h"
 #include "base/clock.h"
 #include "runner/network/relay_int.h"
 
@@ -69,6 +71,24 @@ struct jsl_runner__connection *jsl_runner__connection_new(struct jsl_runner__gat
 	return c;
 }
 
+void jsl_runner__connection_drop_input(struct jsl_runner__connection *c)
+{
+	if (c->streams.input == NULL)
+		return;
+	jsl_stream_on_readable(c->streams.input, NULL, NULL);
+	jsl_stream_unref(jsl_steal(&c->streams.input));
+}
+
+static void close_streams(struct jsl_runner__connection *c)
+{
+	const struct jsl_runner__network *net = c->relay->net;
+
+	if (c->streams.is_opening)
+		net->cancel_service(net->service_arg, c->streams.handle);
+	jsl_stream_close(c->streams.output, -ECONNRESET);
+	jsl_runner__connection_drop_input(c);
+}
+
 void jsl_runner__connection_free(struct jsl_runner__connection *c, bool reset)
 {
 	struct jsl_runner__relay *relay = c->relay;
@@ -79,7 +99,10 @@ void jsl_runner__connection_free(struct jsl_runner__connection *c, bool reset)
 	}
 	jsl_io_watch_close(relay->watches, &c->program.watch);
 	jsl_io_watch_close(relay->watches, &c->server.watch);
-	event_del(&c->timer);
+	if (c->gate->service.is_set)
+		close_streams(c);
+	else
+		event_del(&c->timer);
 	jsl_list_remove(&c->asker.link);
 	jsl_list_remove(&c->link);
 	free(c);

@@ -123,7 +123,10 @@ static void refuse(struct jsl_runner__connection *c, const struct jsl_reach *rea
 			      "refused a connection to %s: %s is %s", to->host,
 			      jsl_addr_str(&reach->addr, text), kind);
 	if (reach->reserved)
-		jsl_runner__gate_note(c->gate, "was refused: it is %s", kind);
+		jsl_runner__gate_note(c->gate,
+				      "was refused: it is %s. To call another function, "
+				      "list it in services (--service)",
+				      kind);
 	else
 		jsl_runner__gate_note(
 			c->gate,

@@ -9,11 +9,14 @@
  *	relay_dial.c  looks up the host, checks the addresses, and connects
  *	relay_copy.c  copies the bytes
  *
- * All three use relay_connection.c, which creates and frees it, and writes the notes.
+ * For a service, relay_service.c takes the place of the last two. All parts use
+ *relay_connection.c, which creates and frees it, and writes the notes.
  */
 
 #include <event2/event.h>
 #include <event2/event_struct.h>
+
+#include <jsl/stream.h>
 
 #include "io/watch.h"
 #include "runner/network/relay.h"
@@ -28,6 +31,7 @@ struct jsl_runner__gate {
 	struct jsl_io_watch listener;
 	struct jsl_runner__relay *relay;
 	struct jsl_destination to;
+	struct jsl_runner__service service;
 	enum jsl_grant grant;
 	uint64_t quiet_until_us; /* no note before this time */
 	uint64_t unnoted;	 /* failures since the last note */
@@ -58,11 +62,21 @@ struct jsl_runner__side {
 	} state;
 };
 
+/** Takes the place of the server's socket in a connection to a service. */
+struct jsl_runner__streams {
+	bool is_opening;
+	void *handle;			  /* of open_service, while it is opening */
+	struct jsl_stream_writer *output; /* from the program; NULL: ended */
+	struct jsl_stream *input;	  /* to the program; likewise */
+	bool is_held;			  /* the input waits until the socket has room */
+};
+
 struct jsl_runner__connection {
 	struct jsl_list link; /* in relay->connections */
 	struct jsl_runner__relay *relay;
 	struct jsl_runner__gate *gate;
 	struct jsl_runner__side program, server;
+	struct jsl_runner__streams streams;
 	struct event timer; /* of the part that has the connection */
 	struct jsl_runner__asker asker;
 	struct jsl_addr addrs[JSL_IO_FOUND_MAX]; /* they have passed the check */
@@ -74,6 +88,8 @@ struct jsl_runner__connection {
 /** Returns a connection that has taken the accepted @fd, or NULL without memory. */
 struct jsl_runner__connection *jsl_runner__connection_new(struct jsl_runner__gate *gate,
 							  int fd);
+/** Release the stream of the bytes for the program, if there is one. */
+void jsl_runner__connection_drop_input(struct jsl_runner__connection *c);
 /** Let close() reset the socket @fd, which may be -1. */
 void jsl_runner__reset_at_close(int fd);
 /** Close both sockets, with a reset if @reset is true, and free the connection. */
@@ -93,5 +109,9 @@ void jsl_runner__copy_prepare(int fd);
 void jsl_runner__copy(struct jsl_runner__connection *c);
 /** Free @c if it has nothing left to copy, or else wait for its sockets. */
 void jsl_runner__copy_settle(struct jsl_runner__connection *c);
+
+/* relay_service.c */
+/** Open the service, and copy until both streams have ended. This may free @c. */
+void jsl_runner__open_service(struct jsl_runner__connection *c);
 
 #endif

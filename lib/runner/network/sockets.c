@@ -3,6 +3,7 @@
 
 #include "config.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,32 +21,56 @@ static bool is_listed(const struct jsl_runner__sockets *s,
 	return false;
 }
 
+/* Only a service has a @ticket. Returns 0 or -EINVAL. */
+static int add_destination(struct jsl_runner__sockets *s, const char *text,
+			   const struct jsl_bytes *ticket)
+{
+	struct jsl_runner__service *service = &s->services[s->n_to];
+	struct jsl_destination *next = &s->to[s->n_to];
+
+	if (text == NULL || jsl_destination_parse(next, text) != NULL)
+		return -EINVAL;
+	if (is_listed(s, next))
+		return 0;
+	s->n_to++;
+	service->is_set = ticket != NULL;
+	if (ticket != NULL && ticket->len > 0) {
+		assert(ticket->len <= sizeof(service->ticket));
+		memcpy(service->ticket, ticket->data, ticket->len);
+		service->ticket_len = ticket->len;
+	}
+	return 0;
+}
+
 int jsl_runner__sockets_init(struct jsl_runner__sockets *s, const struct jsl_spec *spec)
 {
+	size_t n = spec->n_services + spec->n_network;
+	int err = 0;
+
 	*s = (struct jsl_runner__sockets){0};
 	if (spec->compile_only != 0)
 		return 0;
 	s->loopback = spec->loopback != 0;
 	s->server = spec->server != 0;
-	if (spec->n_network == 0)
+	if (n == 0)
 		return 0;
-	s->to = calloc(spec->n_network, sizeof(*s->to));
-	if (s->to == NULL)
+	s->to = calloc(n, sizeof(*s->to));
+	s->services = calloc(n, sizeof(*s->services));
+	if (s->to == NULL || s->services == NULL)
 		return -ENOMEM;
-	for (size_t i = 0; i < spec->n_network; i++) {
-		struct jsl_destination *next = &s->to[s->n_to];
-
-		if (spec->network[i] == NULL ||
-		    jsl_destination_parse(next, spec->network[i]) != NULL)
-			return -EINVAL;
-		s->n_to += !is_listed(s, next);
-	}
-	return 0;
+	/* A destination in both lists is a service. */
+	for (size_t i = 0; err == 0 && i < spec->n_services; i++)
+		err = add_destination(s, spec->services[i].destination,
+				      &spec->services[i].ticket);
+	for (size_t i = 0; err == 0 && i < spec->n_network; i++)
+		err = add_destination(s, spec->network[i], NULL);
+	return err;
 }
 
 void jsl_runner__sockets_deinit(struct jsl_runner__sockets *s)
 {
 	free(s->to);
+	free(s->services);
 	*s = (struct jsl_runner__sockets){0};
 }
 

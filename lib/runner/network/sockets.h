@@ -3,9 +3,9 @@
 #define JSL_RUNNER_NETWORK_SOCKETS_H
 
 /*
- * The sockets of a spec. An application, or a run with `network`, `server` or `loopback`,
- * gets a sandbox with sockets. Its only interface is a loopback of its own, on which each
- * listed host has an address. All functions are pure.
+ * The sockets of a spec. An application, or a run with `network`, `services`, `server` or
+ * `loopback`, gets a sandbox with sockets. Its only interface is a loopback of its own,
+ * on which each listed host has an address. All functions are pure.
  */
 
 #include <stdbool.h>
@@ -18,11 +18,19 @@
 /* Room for an address inside a sandbox, with its NUL. */
 #define JSL_RUNNER__ADDRESS_MAX 16
 
+/** Set for a destination that comes from jsl_spec.services. */
+struct jsl_runner__service {
+	bool is_set;
+	size_t ticket_len;
+	uint8_t ticket[JSL_SPEC_TICKET_MAX];
+};
+
 struct jsl_runner__sockets {
 	bool loopback, server;
 	bool application; /* it has a loopback without the operator's permission for one
 			   */
-	struct jsl_destination *to; /* each once; NULL: none */
+	struct jsl_destination *to;	      /* each once; NULL: none */
+	struct jsl_runner__service *services; /* for each of them */
 	size_t n_to;
 };
 
