@@ -28,6 +28,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/api/replies.c %D%/api/replies.h \
 	%D%/api/rollout_views.c %D%/api/rollout_views.h \
 	%D%/api/rows.c %D%/api/rows.h \
+	%D%/api/targets.c %D%/api/targets.h \
 	%D%/api/ticks.c %D%/api/ticks.h \
 	%D%/api/validation.c %D%/api/validation.h \
 	%D%/api/views.c %D%/api/views.h \
@@ -97,4 +98,5 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/state/endpoint.c %D%/state/endpoint.h \
 	%D%/state/files.c %D%/state/files.h \
 	%D%/state/payload.c %D%/state/payload.h \
+	%D%/state/services.c %D%/state/services.h \
 	%D%/state/state.c %D%/state/state.h

@@ -11,6 +11,7 @@
 #include "app/store/api/merges.h"
 #include "app/store/api/owners.h"
 #include "app/store/api/releases.h"
+#include "app/store/api/targets.h"
 #include "app/store/api/validation.h"
 #include "app/store/api/views.h"
 #include "app/store/leader/grants.h"
@@ -21,6 +22,7 @@
 #include "app/store/model/references.h"
 #include "app/store/objects/ownership.h"
 #include "app/store/objects/versions.h"
+#include "app/store/state/services.h"
 
 /* ---- storing ---- */
 
@@ -153,6 +155,8 @@ static const char *private_kind(const Store__Request *code)
 						  : "function with a checker";
 	if (jsl_plan_application_field(code) != NULL)
 		return "function that needs the application profile";
+	if (jsl_plan_has_services(code))
+		return "function with services";
 	return jsl_plan_has_jars(code) ? "function with jars" : "function with network";
 }
 
@@ -251,6 +255,7 @@ static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
 	}
 	return check_fields(s, w, request, code) && check_hosting(s, w, request, owner) &&
 	       jsl_store__check_application(s, w, request, owner) &&
+	       jsl_store__check_targets(s, w, request, owner) &&
 	       check_transfer(s, w, code, &next.settings, owner);
 }
 
@@ -270,7 +275,8 @@ bool jsl_store__grant_trial(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (!jsl_state_may_read(w->caller, owner) && JSL_RULE(S28_TRIAL))
 		return true;
 	if (!check_settings(s, w, &plan->request, owner, ret_settings) ||
-	    !check_hosting(s, w, &plan->request, owner))
+	    !check_hosting(s, w, &plan->request, owner) ||
+	    !jsl_store__check_targets(s, w, &plan->request, owner))
 		return false;
 	jsl_grant_trial(plan, owner, &ret_settings->settings);
 	return true;
@@ -305,13 +311,34 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 	request->owner = NULL;
 	request->has_force = false;
 	c.request = w->rpc->request;
-	if (base != NULL || c.settings != NULL || own->owner != NULL || own->has_force) {
+	if (base != NULL || c.settings != NULL || own->owner != NULL || own->has_force ||
+	    own->services != NULL) {
 		packed = jsl_store__need(s, jsl_store_pack(&request->base));
 		c.request = jsl_store_bytes(packed);
 	}
 	propose(s, w,
 		&(struct jsl_store_proposal){
 			.command = c, .owner = owner, .request = request, .base = base});
+}
+
+/* S47: the stored request has the owners of its services. */
+static void pin_and_store(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Request *own, const struct jsl_state_version *base,
+			  const struct jsl_state_owner *owner)
+{
+	uint64_t owners[JSL_SPEC_SERVICES_MAX];
+	Store__Request request = *own;
+	Store__Services pinned;
+
+	if (own->services != NULL) {
+		jsl_services_pin(&s->state, own->services, w->rpc->name,
+				 owner->key->number, owners);
+		pinned = *own->services;
+		pinned.owners = owners;
+		pinned.n_owners = pinned.n_of;
+		request.services = &pinned;
+	}
+	store_request(s, w, &request, base, owner);
 }
 
 /* A function that names a base function gets a copy of its fields and limits. */
@@ -330,7 +357,7 @@ static void store_copy(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "function: only its owner may copy %s",
 				  base->meta->name);
 	else if (may_store(s, w, &request, owner))
-		store_request(s, w, &request, base, owner);
+		pin_and_store(s, w, &request, base, owner);
 }
 
 static void deploy(struct jsl_store *s, struct jsl_store_waiter *w,
@@ -350,7 +377,7 @@ static void deploy(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (own->function != NULL)
 		store_copy(s, w, &plan, base, owner);
 	else if (may_store(s, w, request, owner))
-		store_request(s, w, request, base, owner);
+		pin_and_store(s, w, request, base, owner);
 }
 
 void jsl_store__serve_put_function(struct jsl_store *s, struct jsl_store_waiter *w)

@@ -226,6 +226,9 @@ static bool has_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 			s, w, STORE__CODE__UPGRADING,
 			"the limits or environment variables of the function need a "
 			"worker of 0.4; upgrade the peers");
+	else if ((needs & JSL_FEATURE_SERVICES) != 0)
+		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+				  "services need a worker of 0.4; upgrade the peers");
 	else if ((needs & JSL_FEATURE_FILES) != 0)
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "stored files need a worker of 0.3; upgrade the peers");

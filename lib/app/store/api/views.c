@@ -34,8 +34,10 @@ static void show_grants(struct jsl_store_function_view *draft, const struct jsl_
 	draft->view.n_env = settings->n_env;
 	for (size_t i = 0; i < settings->n_env; i++)
 		draft->env[i] = settings->env[i]->name;
-	if (jsl_endpoint_has_hosting(v->owner))
+	if (jsl_endpoint_has_hosting(v->owner)) {
 		draft->view.network = v->request->network;
+		draft->view.services = v->request->services;
+	}
 }
 
 static void show_schedule(Store__FunctionView *view, const struct jsl_store *s)

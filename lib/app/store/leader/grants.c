@@ -7,8 +7,14 @@
 
 static void grant_network(struct jsl_plan *p, const struct jsl_state_owner *owner)
 {
-	if (jsl_plan_has_network(&p->request) && jsl_endpoint_has_hosting(owner))
+	if (!jsl_endpoint_has_hosting(owner))
+		return;
+	if (jsl_plan_has_network(&p->request))
 		p->network = p->request.network;
+	if (jsl_plan_has_services(&p->request)) {
+		p->services = p->request.services;
+		p->services_caller = owner->key->number;
+	}
 }
 
 static void grant_env(struct jsl_plan *p, const Store__Settings *settings)

@@ -7,9 +7,9 @@
  * function. A plan has none of them until a function of this file grants them.
  *
  * S28. Only the function's own code gets them, and only in a run that other clients can
- * neither steer nor look into. Destinations also need the owner's `hosting`. Variables
- * end with their function, so a later function of the same name gives none to the
- * versions of a deleted one.
+ * neither steer nor look into. Destinations, which include services, also need the
+ * owner's `hosting`. Variables end with their function, so a later function of the same
+ * name gives none to the versions of a deleted one.
  *
  * S39. The application profile goes to the same runs, and also needs the owner's
  * `hosting`. A version with a field or a limit that programs lack never runs without it.

@@ -166,7 +166,8 @@ bool jsl_plan_is_application(const Store__Request *r)
 	if (jsl_plan_has_tests(r) && JSL_RULE(S39_TASK))
 		return false;
 	return r->has_archive || jsl_plan_has_jars(r) || r->server ||
-	       jsl_plan_has_network(r) || jsl_plan_application_field(r) != NULL;
+	       jsl_plan_has_network(r) || jsl_plan_has_services(r) ||
+	       jsl_plan_application_field(r) != NULL;
 }
 
 const char *jsl_plan_application_field(const Store__Request *r)
@@ -192,8 +193,8 @@ uint64_t jsl_plan_application_needs(const Store__Request *r, const Store__Limits
 bool jsl_plan_is_private(const Store__Request *r)
 {
 	return jsl_plan_takes_calls(r) || jsl_plan_has_jars(r) ||
-	       jsl_plan_has_network(r) || jsl_plan_has_hidden_code(r) ||
-	       jsl_plan_application_field(r) != NULL;
+	       jsl_plan_has_network(r) || jsl_plan_has_services(r) ||
+	       jsl_plan_has_hidden_code(r) || jsl_plan_application_field(r) != NULL;
 }
 
 /* The name that clients know for the field @d of a request. */

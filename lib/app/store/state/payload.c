@@ -13,6 +13,7 @@
 #include "app/store/model/references.h"
 #include "app/store/model/settings.h"
 #include "app/store/state/payload.h"
+#include "app/store/state/services.h"
 #include "base/rule.h"
 #include "base/spec.h"
 
@@ -54,6 +55,7 @@ struct draft {
 	struct jsl_stored_file jars[JSL_SPEC_FILES_MAX], stored_files[JSL_SPEC_FILES_MAX];
 	struct jsl_stored_file archive, input_file, expected_file;
 	struct jsl_variable env[JSL_SPEC_VARIABLES_MAX];
+	struct jsl_services_draft services;
 	bool lacks_file;
 };
 
@@ -197,6 +199,8 @@ static void add_grants(struct draft *d, const struct jsl_plan *p)
 	d->spec.n_env = p->n_env;
 	for (size_t i = 0; i < p->n_env; i++)
 		d->env[i] = (struct jsl_variable){p->env[i]->name, p->env[i]->value};
+	if (p->services != NULL)
+		jsl_services_add(&d->spec, &d->services, p);
 	if (p->network == NULL)
 		return;
 	d->spec.network = (const char *const *)p->network->of;
