@@ -22,4 +22,6 @@ noinst_LTLIBRARIES += %D%/libjsl-http.la
 	%D%/request.c \
 	%D%/route.c \
 	%D%/server.c \
+	%D%/service.c %D%/service.h \
+	%D%/service_io.c \
 	%D%/transport.c

@@ -87,6 +87,13 @@ static bool fits(const struct jsl_account *a, enum jsl_resource resource, uint64
 	return amount == 0 || (held <= bound && amount <= bound - held);
 }
 
+/* A 503 would invite retries, which prolong a loop of the administrators' functions. */
+static bool is_at_fault(const struct jsl_account *a, enum jsl_resource resource)
+{
+	return a->held[resource] > 0 &&
+	       (a->is_key || resource == JSL_RESOURCE_NESTED_CALLS);
+}
+
 bool jsl_http_may_take(struct jsl_http_req *req, enum jsl_resource resource,
 		       uint64_t amount, struct jsl_http_shortage *ret_shortage)
 {
@@ -96,7 +103,7 @@ bool jsl_http_may_take(struct jsl_http_req *req, enum jsl_resource resource,
 	assert(resource < JSL_RESOURCES_BOUNDED);
 	if (fits(a, resource, amount))
 		return true;
-	if (a->held[resource] == 0 || !a->is_key) {
+	if (!is_at_fault(a, resource)) {
 		req->conn->http->stats.crowded_out++;
 		*s = (struct jsl_http_shortage){.status = 503};
 		snprintf(s->detail, sizeof(s->detail),
@@ -121,18 +128,21 @@ bool jsl_http_may_take(struct jsl_http_req *req, enum jsl_resource resource,
 bool jsl_http__may_call(struct jsl_http_req *req, uint32_t calls_max,
 			struct jsl_http_shortage *ret_shortage)
 {
+	enum jsl_resource calls = jsl_http__calls_of(req->conn);
 	struct jsl_account *a = jsl_http_account(req);
 	struct jsl_http_shortage *s = ret_shortage;
 
-	if (calls_max == 0 || a->held[JSL_RESOURCE_CALLS] < calls_max)
-		return jsl_http_may_take(req, JSL_RESOURCE_CALLS, 1, s);
-	report(req->conn->http, a, JSL_RESOURCE_CALLS);
-	*s = (struct jsl_http_shortage){.status = 429,
-					.bound = bounds[JSL_RESOURCE_CALLS].name};
+	if (calls_max == 0 || a->held[calls] < calls_max)
+		return jsl_http_may_take(req, calls, 1, s);
+	report(req->conn->http, a, calls);
+	*s = (struct jsl_http_shortage){.status = 429, .bound = bounds[calls].name};
 	snprintf(s->detail, sizeof(s->detail),
-		 "the %s may have %" PRIu32 " open calls at this gateway: send fewer at "
-		 "once, or raise the key's field calls",
-		 req->is_stranger ? "key of the function's owner" : "key", calls_max);
+		 "the %s may have %" PRIu32
+		 " %s at this gateway: %s, or raise the key's field calls",
+		 req->is_stranger ? "key of the function's owner" : "key", calls_max,
+		 bounds[calls].unit,
+		 calls == JSL_RESOURCE_CALLS ? "send fewer at once"
+					     : "look for a loop of calls");
 	return false;
 }
 

@@ -17,16 +17,16 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include "app/http/http_int.h"
 #include "base/clock.h"
 #include "base/util.h"
 
-#define CHECK_MS       200 /* between two checks of a socket that is not read */
-#define LINGER_QUIET_S 2   /* without input, after which lingering ends */
-#define READS_MAX      8   /* at a time, so that other connections get their turn */
+#define CHECK_MS       200  /* between two checks of a socket that is not read */
+#define LINGER_QUIET_S 2    /* without input, after which lingering ends */
+#define DRAIN_IDLE_MS  2000 /* after which a drain closes a service connection */
+#define READS_MAX      8    /* at a time, so that other connections get their turn */
 
 static_assert(JSL_HTTP__LINE_MAX <= JSL_HTTP_HEAD_MAX, "the input holds a whole line");
 
@@ -40,10 +40,17 @@ static void stop_timer(struct jsl_http__conn *c)
 	c->running = JSL_HTTP__NO_TIMER;
 }
 
+/* A service connection is counted separately, so its place only keeps the account. */
+static void charge_place(struct jsl_http__conn *c, struct jsl_account *a,
+			 enum jsl_resource place)
+{
+	jsl_charge_set(&c->place, a, place, c->service == NULL ? 1 : 0);
+}
+
 /* The connection stays with its client. */
 static void set_place(struct jsl_http__conn *c, enum jsl_resource place)
 {
-	jsl_charge_set(&c->place, c->place.account, place, 1);
+	charge_place(c, c->place.account, place);
 }
 
 /* The connection that has to give up its @place for another one, or NULL. */
@@ -85,7 +92,7 @@ static bool change_hands(struct jsl_http__conn *c, const uint8_t *key,
 		key != NULL ? jsl_ledger_account(c->http->ledger, key) : other;
 
 	if (a != NULL && a != c->place.account)
-		jsl_charge_set(&c->place, a, JSL_RESOURCE_SPARE, 1);
+		charge_place(c, a, JSL_RESOURCE_SPARE);
 	return a != NULL;
 }
 
@@ -101,8 +108,12 @@ static int take_head(struct jsl_http__conn *c, size_t len)
 		req->head = (struct jsl_http__head){0};
 		return 400;
 	}
-	jsl_http__match(&c->http->rules, &req->head, jsl_http_is_from_proxy(req),
-			&c->last_key, &req->match);
+	if (c->service != NULL)
+		jsl_http__match_service(&c->http->rules, &req->head, c->service->host,
+					&req->match);
+	else
+		jsl_http__match(&c->http->rules, &req->head, jsl_http_is_from_proxy(req),
+				&c->last_key, &req->match);
 	req->body = jsl_http__body_start(&req->head, req->match.body_max);
 	req->buffer_max = req->match.body_max;
 	return 0;
@@ -127,12 +138,17 @@ static int check_request(struct jsl_http__conn *c, const struct jsl_http_pass *p
 
 	req->match.is_known |= req->is_call;
 	req->is_stranger = pass->is_stranger;
+	if (c->service != NULL && pass->sponsor != NULL) {
+		req->match.key_status = 200;
+		memcpy(req->match.key, pass->sponsor, sizeof(req->match.key));
+	}
 	if (req->is_stranger && !change_hands(c, pass->sponsor, &ledger->strangers))
 		return 503;
 	if (!req->is_stranger && req->match.is_known &&
 	    !change_hands(c, jsl_http_key(req), &ledger->admins))
 		return 503;
-	return status == 0 && c->http->draining ? 503 : status;
+	/* A drain may be waiting for the caller of a service. */
+	return status == 0 && c->http->draining && c->service == NULL ? 503 : status;
 }
 
 /* Returns false after a refusal. */
@@ -144,7 +160,7 @@ static bool charge_call(struct jsl_http__conn *c, uint32_t calls_max)
 		jsl_http__refuse_shortage(&c->req, &shortage);
 		return false;
 	}
-	jsl_charge_set(&c->call, c->place.account, JSL_RESOURCE_CALLS, 1);
+	jsl_charge_set(&c->call, c->place.account, jsl_http__calls_of(c), 1);
 	return true;
 }
 
@@ -153,7 +169,7 @@ static bool charge_request(struct jsl_http__conn *c)
 {
 	struct jsl_http_req *req = &c->req;
 
-	if (!req->match.is_known ||
+	if (!req->match.is_known || c->service != NULL ||
 	    (req->match.route->is_probe && !jsl_http__has_body(&req->head)))
 		return true;
 	if (!jsl_http__take_or_refuse(req, JSL_RESOURCE_CONNECTIONS, 1))
@@ -323,10 +339,11 @@ static void linger(struct jsl_http__conn *c)
 {
 	const struct timeval quiet = {.tv_sec = LINGER_QUIET_S};
 
-	if (c->http->ledger->total[JSL_RESOURCE_LINGERING] == JSL_HTTP__LINGERING_MAX)
+	if (c->service == NULL &&
+	    c->http->ledger->total[JSL_RESOURCE_LINGERING] == JSL_HTTP__LINGERING_MAX)
 		jsl_http__conn_free(victim(c->http, JSL_RESOURCE_LINGERING));
 	jsl_http__transport_deinit(c, true);
-	(void)shutdown(c->fd, SHUT_WR);
+	jsl_http__shutdown(c);
 	jsl_http__clear(c->in);
 	c->phase = JSL_HTTP__LINGERING;
 	set_place(c, JSL_RESOURCE_LINGERING);
@@ -377,14 +394,6 @@ static bool write_answer(struct jsl_http__conn *c)
 
 /* ---- a client that leaves ---- */
 
-static short socket_events(const struct jsl_http__conn *c)
-{
-	struct pollfd p = {.fd = c->fd, .events = POLLRDHUP};
-
-	(void)poll(&p, 1, 0);
-	return p.revents;
-}
-
 /*
  * A FIN comes from a client that has left, and also from one that only shuts down its
  * sending side. Only the first answers new data with a reset. So the server sends a byte
@@ -397,7 +406,7 @@ static void check_client(struct jsl_http__conn *c)
 
 	/* An incomplete request may get no answer, or first a 100 Continue. */
 	if (req->body.state == JSL_HTTP__COMPLETE &&
-	    (c->eof || (socket_events(c) & POLLRDHUP) != 0)) {
+	    (c->eof || (jsl_http__hangups(c) & POLLRDHUP) != 0)) {
 		if ((req->checks & (req->checks - 1)) == 0)
 			jsl_http__add_probe(req);
 		req->checks++;
@@ -406,8 +415,8 @@ static void check_client(struct jsl_http__conn *c)
 		jsl_http__conn_flush(c);
 	}
 	/* Two FINs are a hangup too, but the tunnel has yet to pass on the last bytes. */
-	c->closing |=
-		(socket_events(c) & (POLLERR | (req->pump.sent_fin ? 0 : POLLHUP))) != 0;
+	c->closing |= (jsl_http__hangups(c) &
+		       (POLLERR | (req->pump.sent_fin ? 0 : POLLHUP))) != 0;
 }
 
 /*
@@ -434,13 +443,19 @@ static bool wants_input(const struct jsl_http__conn *c)
 	       evbuffer_get_length(c->in) < JSL_HTTP_HEAD_MAX;
 }
 
+static enum jsl_http__timer idle_timer_of(const struct jsl_http__conn *c)
+{
+	return c->service == NULL || c->http->draining ? JSL_HTTP__IDLE_TIMER
+						       : JSL_HTTP__NO_TIMER;
+}
+
 static enum jsl_http__timer timer_of(const struct jsl_http__conn *c)
 {
 	switch (c->phase) {
 	case JSL_HTTP__READING_HEAD:
 		/* One byte may be half of an empty line, which begins no request. */
 		return evbuffer_get_length(c->in) > 1 ? JSL_HTTP__REQUEST_TIMER
-						      : JSL_HTTP__IDLE_TIMER;
+						      : idle_timer_of(c);
 	case JSL_HTTP__READING_BODY: return JSL_HTTP__REQUEST_TIMER;
 	case JSL_HTTP__HANDLING:
 		/* Once both directions are open, the function decides about silence. */
@@ -465,6 +480,13 @@ static int arm(struct jsl_http__conn *c, uint64_t now_us)
 	return event_add(c->timer, &tv);
 }
 
+static uint64_t duration_us(const struct jsl_http__conn *c, enum jsl_http__timer timer)
+{
+	if (timer == JSL_HTTP__IDLE_TIMER && c->service != NULL)
+		return DRAIN_IDLE_MS * UINT64_C(1000);
+	return timer == JSL_HTTP__CHECK_TIMER ? CHECK_MS * 1000 : c->http->request_us;
+}
+
 static int set_timer(struct jsl_http__conn *c, enum jsl_http__timer timer)
 {
 	uint64_t now_us;
@@ -475,8 +497,7 @@ static int set_timer(struct jsl_http__conn *c, enum jsl_http__timer timer)
 	if (timer == JSL_HTTP__NO_TIMER)
 		return 0;
 	now_us = jsl_now_us();
-	c->due_us = now_us + (timer == JSL_HTTP__CHECK_TIMER ? CHECK_MS * 1000
-							     : c->http->request_us);
+	c->due_us = now_us + duration_us(c, timer);
 	return c->armed_us != 0 && c->armed_us <= c->due_us ? 0 : arm(c, now_us);
 }
 
@@ -504,6 +525,8 @@ static int set_events(struct jsl_http__conn *c)
 	if (set_event(c->reader, wants_input(c), NULL) < 0 ||
 	    set_event(c->writer, writes, &c->http->request_tv) < 0)
 		return -1;
+	if (c->service != NULL)
+		jsl_http__service_poll(c);
 	return set_timer(c, timer_of(c));
 }
 
@@ -677,14 +700,10 @@ static void on_wake(evutil_socket_t fd, short what, void *arg)
 
 /* ---- the object ---- */
 
-int jsl_http__conn_new(struct jsl_http *h, int fd, struct jsl_addr from)
+/* Frees @c on error. */
+static int init(struct jsl_http__conn *c, struct jsl_http *h, int fd,
+		struct jsl_addr from)
 {
-	struct jsl_http__conn *c = calloc(1, sizeof(*c));
-
-	if (c == NULL) {
-		close(fd);
-		return -ENOMEM;
-	}
 	c->http = h;
 	c->fd = fd;
 	c->from = from;
@@ -706,6 +725,33 @@ int jsl_http__conn_new(struct jsl_http *h, int fd, struct jsl_addr from)
 	}
 	jsl_http__conn_wake(c);
 	return 0;
+}
+
+int jsl_http__conn_new(struct jsl_http *h, int fd, struct jsl_addr from)
+{
+	struct jsl_http__conn *c = calloc(1, sizeof(*c));
+
+	if (c == NULL) {
+		close(fd);
+		return -ENOMEM;
+	}
+	return init(c, h, fd, from);
+}
+
+struct jsl_http__conn *jsl_http__conn_new_service(struct jsl_http *h,
+						  struct jsl_http__service *service,
+						  struct jsl_addr from)
+{
+	struct jsl_http__conn *c = calloc(1, sizeof(*c));
+
+	if (c == NULL) {
+		jsl_http__service_free(service);
+		return NULL;
+	}
+	c->service = service;
+	c->phase = JSL_HTTP__READING_HEAD;
+	charge_place(c, service->charge.account, JSL_RESOURCE_SPARE);
+	return init(c, h, -1, from) == 0 ? c : NULL;
 }
 
 static void report_gone(struct jsl_http_req *req)
@@ -738,7 +784,7 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 		if (buffers[i] != NULL)
 			evbuffer_free(buffers[i]);
 	jsl_http__transport_deinit(c, c->phase < JSL_HTTP__HANDLING);
-	close(c->fd);
+	jsl_http__close(c);
 	free(c->req.text);
 	explicit_bzero(&c->last_key, sizeof(c->last_key));
 	free(c);
@@ -747,6 +793,8 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 
 bool jsl_http__conn_is_busy(const struct jsl_http__conn *c)
 {
+	if (c->service != NULL)
+		return true; /* a request may be on its way */
 	return c->phase >= JSL_HTTP__READING_BODY && c->phase <= JSL_HTTP__WRITING &&
 	       (!c->req.streams || c->req.awaited);
 }
@@ -758,7 +806,9 @@ void jsl_http_dismiss(struct jsl_http *h, const struct jsl_account *account)
 			jsl_container_of(it, struct jsl_http__conn, node);
 		bool has_stream = c->req.upload.is_stream || c->req.streams;
 
-		if (c->place.account != account || (c->req.is_stranger && !has_stream))
+		/* A service connection does not depend on a secret. */
+		if (c->place.account != account || c->service != NULL ||
+		    (c->req.is_stranger && !has_stream))
 			continue;
 		c->dismissed = true;
 		c->closing |= c->phase == JSL_HTTP__READING_HEAD;

@@ -8,6 +8,7 @@
  *	server.c    the options and the listener
  *	conn.c      a connection: head, body, answer, reset
  *	transport.c its bytes, plain or through TLS
+ *	service.c, service_io.c   a connection that has two streams instead of a socket
  *	parser.c    the syntax of a request
  *	route.c     the route of a request, and who may use it
  *	request.c   a request as its handler sees it
@@ -202,10 +203,22 @@ enum jsl_http__timer {
 	JSL_HTTP__LINGER_TIMER	 /* the client's end of the connection */
 };
 
+/** The part of a service connection that replaces the socket; see service.h. */
+struct jsl_http__service {
+	const char *host;
+	struct jsl_stream *input;
+	struct jsl_stream_writer *output; /* NULL after the shutdown */
+	bool resets;			  /* see jsl_http__reset_on_close() */
+	struct jsl_charge charge;
+	void *context;
+	void (*release)(void *context);
+};
+
 struct jsl_http__conn {
 	struct jsl_list node;
 	struct jsl_http *http;
-	int fd;
+	int fd;				   /* -1 for a service connection */
+	struct jsl_http__service *service; /* owned; NULL for a socket */
 	struct jsl_addr from;
 	char from_ip[JSL_ADDR_STR_MAX]; /* "" until a call needs it */
 	struct ssl_st *ssl;		/* NULL: no TLS */
@@ -240,6 +253,11 @@ static inline uint32_t jsl_http__count_connections(const struct jsl_http *h)
 	return (uint32_t)(total[JSL_RESOURCE_CONNECTIONS] + total[JSL_RESOURCE_SPARE]);
 }
 
+static inline enum jsl_resource jsl_http__calls_of(const struct jsl_http__conn *c)
+{
+	return c->service != NULL ? JSL_RESOURCE_NESTED_CALLS : JSL_RESOURCE_CALLS;
+}
+
 static inline void jsl_http__clear(struct evbuffer *buf)
 {
 	(void)evbuffer_drain(buf, evbuffer_get_length(buf));
@@ -259,6 +277,11 @@ void jsl_http__check_drain(struct jsl_http *h);
 
 /** Serve the socket @fd, which is closed on error. Returns 0 or -ENOMEM. */
 int jsl_http__conn_new(struct jsl_http *h, int fd, struct jsl_addr from);
+
+/** Likewise for @service, which is freed on error. Returns NULL without memory. */
+struct jsl_http__conn *jsl_http__conn_new_service(struct jsl_http *h,
+						  struct jsl_http__service *service,
+						  struct jsl_addr from);
 
 /** Close the connection. A request that its handler still has is reported as gone. */
 void jsl_http__conn_free(struct jsl_http__conn *c);
@@ -339,6 +362,25 @@ void jsl_http__shutdown(struct jsl_http__conn *c);
 /** Choose whether closing the socket resets the connection, also if the process dies. */
 void jsl_http__reset_on_close(struct jsl_http__conn *c, bool resets);
 
+/** Those of POLLRDHUP, POLLHUP and POLLERR that the connection has now. */
+short jsl_http__hangups(const struct jsl_http__conn *c);
+
+/** Close the socket, or the streams. */
+void jsl_http__close(struct jsl_http__conn *c);
+
+/* ---- service_io.c ---- */
+
+/** As jsl_http__receive() and jsl_http__send(). */
+ssize_t jsl_http__service_receive(struct jsl_http__service *s, char *buf, size_t size);
+int jsl_http__service_send(struct jsl_http__service *s, struct evbuffer *out);
+
+bool jsl_http__service_is_reset(const struct jsl_http__service *s);
+
+/** Activate the pending events of the service connection @conn that are ready. */
+void jsl_http__service_poll(void *conn);
+
+void jsl_http__service_free(struct jsl_http__service *s);
+
 /* ---- route.c ---- */
 
 /** Find the route of a request, and the facts about its client. This refuses nothing. */
@@ -346,6 +388,11 @@ void jsl_http__match(const struct jsl_http__rules *rules,
 		     const struct jsl_http__head *head, bool from_proxy,
 		     struct jsl_http__last_key *last_key,
 		     struct jsl_http__route_match *m);
+
+/** Likewise on a service connection. This also replaces the Host of @head with @host. */
+void jsl_http__match_service(const struct jsl_http__rules *rules,
+			     struct jsl_http__head *head, const char *host,
+			     struct jsl_http__route_match *m);
 
 /** Check a request that is no call. Returns 0, or the status of the refusal. */
 int jsl_http__check(const struct jsl_http__head *head, struct jsl_http__route_match *m);

@@ -170,7 +170,8 @@ static void set_connection(struct jsl_http_req *req)
 	} else if (req->keep_alive) {
 		if (head->minor == 0)
 			jsl_http_set(req, "Connection", "keep-alive");
-		jsl_http_set(req, "Keep-Alive", req->conn->http->keep_alive);
+		if (req->conn->service == NULL)
+			jsl_http_set(req, "Keep-Alive", req->conn->http->keep_alive);
 	} else if (req->ends_early || head->close) {
 		jsl_http_set(req, "Connection", "close");
 	}

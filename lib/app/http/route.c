@@ -89,6 +89,18 @@ static void find_route(const struct jsl_http__rules *rules,
 }
 
 /* A target without a path has no route on such a host either. */
+static void route_host(const struct jsl_http__rules *rules,
+		       const struct jsl_http__head *head, struct jsl_http__str name,
+		       struct jsl_http__route_match *m)
+{
+	m->segment = name;
+	for (size_t i = 0; i < rules->n_routes && m->route == NULL; i++)
+		if (rules->routes[i].has_hosts && head->path[0] == '/')
+			m->route = &rules->routes[i];
+	m->suffix = head->path;
+	m->problems = true;
+}
+
 static bool find_host(const struct jsl_http__rules *rules,
 		      const struct jsl_http__head *head, bool from_proxy,
 		      struct jsl_http__route_match *m)
@@ -103,12 +115,7 @@ static bool find_host(const struct jsl_http__rules *rules,
 	if (!rules->is_call_host(rules->host_arg, (struct jsl_bytes){name.p, name.len},
 				 from_proxy))
 		return false;
-	m->segment = name;
-	for (size_t i = 0; i < rules->n_routes && m->route == NULL; i++)
-		if (rules->routes[i].has_hosts && head->path[0] == '/')
-			m->route = &rules->routes[i];
-	m->suffix = head->path;
-	m->problems = true;
+	route_host(rules, head, name, m);
 	return true;
 }
 
@@ -312,6 +319,15 @@ static bool is_streamed(const struct jsl_http_streams *streams,
 	return false;
 }
 
+static void limit_body(const struct jsl_http__head *head, struct jsl_http__route_match *m)
+{
+	m->is_streamed = m->route != NULL && is_streamed(&m->route->streams, head);
+	if (m->is_streamed)
+		m->body_max = m->route->streams.body_max;
+	else if (m->route != NULL && m->route->body_max > 0)
+		m->body_max = jsl_min(m->body_max, m->route->body_max);
+}
+
 void jsl_http__match(const struct jsl_http__rules *rules,
 		     const struct jsl_http__head *head, bool from_proxy,
 		     struct jsl_http__last_key *last_key, struct jsl_http__route_match *m)
@@ -327,11 +343,25 @@ void jsl_http__match(const struct jsl_http__rules *rules,
 	m->takes_method = m->route != NULL && takes(m->route, head);
 	if (needs_credential(m))
 		m->credential_status = identify(rules, head, last_key, m);
-	m->is_streamed = m->route != NULL && is_streamed(&m->route->streams, head);
-	if (m->is_streamed)
-		m->body_max = m->route->streams.body_max;
-	else if (m->route != NULL && m->route->body_max > 0)
-		m->body_max = jsl_min(m->body_max, m->route->body_max);
+	limit_body(head, m);
+}
+
+void jsl_http__match_service(const struct jsl_http__rules *rules,
+			     struct jsl_http__head *head, const char *host,
+			     struct jsl_http__route_match *m)
+{
+	*m = (struct jsl_http__route_match){
+		.body_max = rules->body_max,
+		.has_own_host = true,
+		.host_ok = true,
+		.origin_ok = true,
+		.credential_status = 404, /* unless the gate claims the request */
+	};
+	head->host = (struct jsl_http__str){host, strlen(host)};
+	head->n_host = 1;
+	route_host(rules, head, head->host, m);
+	m->takes_method = m->route != NULL && takes(m->route, head);
+	limit_body(head, m);
 }
 
 int jsl_http__check_body(const struct jsl_http__head *head,

@@ -152,6 +152,13 @@ void jsl_http_drain(struct jsl_http *h, void (*fn)(void *arg), void *arg)
 	h->drained = fn;
 	h->drained_arg = arg;
 	evconnlistener_disable(h->listener);
+	jsl_list_foreach (it, &h->conns) {
+		struct jsl_http__conn *c =
+			jsl_container_of(it, struct jsl_http__conn, node);
+
+		if (c->service != NULL)
+			jsl_http__conn_wake(c); /* to start its idle timer */
+	}
 	jsl_http__check_drain(h);
 }
 
@@ -218,6 +225,8 @@ static void set_capacities(uint64_t *capacity, uint32_t connections, uint32_t st
 	capacity[JSL_RESOURCE_CALL_UPLOADS] = JSL_HTTP_UPLOADS_MAX / 2;
 	capacity[JSL_RESOURCE_CALL_ANSWERS] = JSL_HTTP_UNSENT_MAX / 2;
 	capacity[JSL_RESOURCE_STREAMS] = streams;
+	capacity[JSL_RESOURCE_NESTED_CALLS] = capacity[JSL_RESOURCE_CALLS];
+	capacity[JSL_RESOURCE_SERVICE_CONNECTIONS] = streams;
 	capacity[JSL_RESOURCE_WINDOWS] = JSL_HTTP_WINDOWS_MAX;
 }
 

@@ -1,21 +1,24 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The bytes of a connection, plain or through TLS, and the certificate. No function
- * blocks. The queue of libssl's errors is empty between calls, as SSL_get_error() needs
- * it.
+ * The bytes of a connection, plain, through TLS or in the streams of service_io.c, and
+ * the certificate. No function blocks. The queue of libssl's errors is empty between
+ * calls, as SSL_get_error() needs it.
  */
 
 #include "config.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
 #include "app/http/http_int.h"
+#include "base/cleanup.h"
 #include "base/credential.h"
 #include "base/util.h"
 
@@ -131,7 +134,7 @@ void jsl_http__tls_drop(struct jsl_http *h)
 
 int jsl_http__transport_init(struct jsl_http__conn *c)
 {
-	if (c->http->tls == NULL)
+	if (c->http->tls == NULL || c->service != NULL)
 		return 0;
 	c->ssl = SSL_new(c->http->tls);
 	if (c->ssl == NULL || SSL_set_fd(c->ssl, c->fd) != 1) {
@@ -164,6 +167,8 @@ ssize_t jsl_http__receive(struct jsl_http__conn *c, char *buf, size_t size)
 	ssize_t n;
 	int code;
 
+	if (c->service != NULL)
+		return jsl_http__service_receive(c->service, buf, size);
 	if (c->ssl == NULL) {
 		n = recv(c->fd, buf, size, 0);
 		return n < 0 ? socket_error() : n;
@@ -219,6 +224,8 @@ int jsl_http__send(struct jsl_http__conn *c)
 
 	if (evbuffer_get_length(c->out) == 0)
 		return 0;
+	if (c->service != NULL)
+		return jsl_http__service_send(c->service, c->out);
 	r = c->ssl == NULL ? send_plain(c) : send_records(c);
 	return r == -EAGAIN ? 0 : r;
 }
@@ -234,14 +241,20 @@ static void send_close_notify(struct jsl_http__conn *c)
 void jsl_http__shutdown(struct jsl_http__conn *c)
 {
 	send_close_notify(c);
-	(void)shutdown(c->fd, SHUT_WR);
+	if (c->service != NULL)
+		jsl_stream_close(jsl_steal(&c->service->output), 0);
+	else
+		(void)shutdown(c->fd, SHUT_WR);
 }
 
 void jsl_http__reset_on_close(struct jsl_http__conn *c, bool resets)
 {
 	const struct linger linger = {.l_onoff = resets};
 
-	(void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger));
+	if (c->service != NULL)
+		c->service->resets = resets;
+	else
+		(void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger));
 }
 
 void jsl_http__transport_deinit(struct jsl_http__conn *c, bool orderly)
@@ -251,4 +264,22 @@ void jsl_http__transport_deinit(struct jsl_http__conn *c, bool orderly)
 	SSL_free(c->ssl);
 	c->ssl = NULL;
 	c->tls_wants_write = false;
+}
+
+short jsl_http__hangups(const struct jsl_http__conn *c)
+{
+	struct pollfd p = {.fd = c->fd, .events = POLLRDHUP};
+
+	if (c->service != NULL)
+		return jsl_http__service_is_reset(c->service) ? POLLERR : 0;
+	(void)poll(&p, 1, 0);
+	return p.revents;
+}
+
+void jsl_http__close(struct jsl_http__conn *c)
+{
+	if (c->service != NULL)
+		jsl_http__service_free(c->service);
+	else
+		close(c->fd);
 }
