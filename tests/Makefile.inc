@@ -53,6 +53,7 @@ isolation_tests = \
 	tests/integration/outside/stranger.py \
 	tests/integration/servers/applications.py \
 	tests/integration/servers/hostile.sh \
+	tests/integration/services/service_streams.py \
 	tests/io/test_runner_hostile_handlers
 # and these without.
 system_tests = \
@@ -62,6 +63,7 @@ system_tests = \
 	tests/integration/api/owners_mixed.sh \
 	tests/integration/api/profiles_mixed.py \
 	tests/integration/servers/rolling_restart.py \
+	tests/integration/services/service_failover.py \
 	tests/integration/api/same_answers.py \
 	tests/integration/page/functions.sh \
 	tests/integration/page/student.sh

@@ -81,6 +81,7 @@ url=http://$here:$dev_port
 same "a PUT outside the list" 403 "$(deploy '"localhost:20009"')"
 grep -qF -e --network "$dir/deploy.out" || fail "no remedy: $(cat "$dir/deploy.out")"
 same "the PUT" 201 "$(deploy "\"localhost:$dev_port\", \"localhost:20008\", \"localhost:20013\"")"
+grep -qF -e --service "$dir/deploy.out" || fail "no warning: $(cat "$dir/deploy.out")"
 same "another server" HTTP "$(fetch 20008)"
 is_refused "$dev_port" "it is a port of a node"
 is_refused 20013 "the name has a loopback address"

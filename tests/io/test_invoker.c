@@ -135,8 +135,8 @@ static struct jsl_invocation *start(struct jsl_call c, uint32_t wait_ms)
 	e.concurrency = 1;
 	e.max_instances = 4;
 	e.idle_ms = 600000;
-	ck_assert_int_eq(jsl_invoker_call(t.invoker, &e, &c, on_end, NULL, &invocation),
-			 0);
+	ck_assert_int_eq(
+		jsl_invoker_call(t.invoker, &e, &c, false, on_end, NULL, &invocation), 0);
 	ck_assert_uint_eq(t.ends, ends);
 	return invocation;
 }

@@ -4,6 +4,7 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 %C%_libjsl_functions_la_CFLAGS = $(AM_CFLAGS) $(PROTOBUF_C_CFLAGS)
 %C%_libjsl_functions_la_LIBADD = proto/libjsl-functions-proto.la $(PROTOBUF_C_LIBS)
 %C%_libjsl_functions_la_SOURCES = \
+	%D%/pack.c %D%/pack.h \
 	%D%/records.c %D%/records.h \
 	%D%/model/message.c %D%/model/message.h \
 	%D%/model/placement.c %D%/model/placement.h \

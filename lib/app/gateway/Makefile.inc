@@ -67,6 +67,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/invoke/http_call.c %D%/invoke/http_call.h \
 	%D%/invoke/invoker.c %D%/invoke/invoker.h \
 	%D%/invoke/markers.c %D%/invoke/markers.h \
+	%D%/invoke/services.c %D%/invoke/services.h \
 	%D%/invoke/streams.c %D%/invoke/streams.h \
 	%D%/jobs/compileandrun.c %D%/jobs/compileandrun.h \
 	%D%/jobs/events.c %D%/jobs/events.h \

@@ -3,12 +3,20 @@
  * The gateway of a process; see node.h.
  */
 
+#include <string.h>
+
 #include <event2/event.h>
+
+#include <jsl/stream.h>
 #include <inttypes.h>
 #include <sys/resource.h>
 
 #include "app/gateway/gateway.h"
+#include "app/gateway/invoke/services.h"
 #include "app/gateway/node.h"
+#include "app/store/model/features.h"
+
+#define FLUSH_POLL_US 10000
 #include "base/log.h"
 #include "base/util.h"
 
@@ -28,6 +36,23 @@ static void on_service(void *arg, const struct jsl_service_event *event)
 
 	if (n->gateway != NULL)
 		jsl_gateway_service(n->gateway, event);
+}
+
+/* W22. A failed reply cancels both streams, which closes the connection. */
+static void on_request(void *arg, const struct jsl_node_request *request)
+{
+	struct gateway_node *n = arg;
+	const struct jsl_gossip_entry *worker =
+		jsl_node_member(n->node, request->from.id);
+	struct jsl_addr from = worker != NULL ? worker->addr : (struct jsl_addr){0};
+	struct jsl_stream *output = NULL;
+	const char *refusal = jsl_services_accept(n->gateway, request, from, &output);
+	struct jsl_blob *data =
+		refusal != NULL ? jsl_blob_new(refusal, strlen(refusal)) : NULL;
+
+	(void)jsl_node_reply_stream(n->node, request->id, data, output);
+	jsl_stream_unref(output);
+	jsl_blob_unref(data);
 }
 
 /* Tokens or a certificate that cannot be used leave the old ones in their place. */
@@ -101,6 +126,9 @@ int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
 	owner->on_reload = reload;
 	opts->on_service = on_service;
 	opts->service_arg = n;
+	opts->features |= JSL_FEATURE_SERVICES;
+	opts->on_request = on_request;
+	opts->request_arg = n;
 	r = jsl_node_new(&n->node, opts, errmsg, sizeof(errmsg));
 	if (r < 0)
 		return fail(n, r, errmsg);
@@ -115,18 +143,32 @@ void gateway_node_deinit(struct gateway_node *n)
 	jsl_node_free(n->node);
 }
 
-static void drained(void *arg)
+static void overdue(evutil_socket_t fd, short what, void *arg)
 {
 	struct gateway_node *n = arg;
 
+	(void)fd;
+	(void)what;
 	jsl_node_leave(n->node);
 }
 
-static void overdue(evutil_socket_t fd, short what, void *arg)
+/* The last bytes of a closed connection may still be in a stream. */
+static void leave_when_flushed(evutil_socket_t fd, short what, void *arg)
 {
+	const struct timeval pause = {.tv_usec = FLUSH_POLL_US};
+	struct gateway_node *n = arg;
+
 	(void)fd;
 	(void)what;
-	drained(arg);
+	if (jsl_node_streams(n->node) == 0 ||
+	    event_base_once(n->owner->daemon->base, -1, EV_TIMEOUT, leave_when_flushed, n,
+			    &pause) < 0)
+		jsl_node_leave(n->node);
+}
+
+static void drained(void *arg)
+{
+	leave_when_flushed(-1, 0, arg);
 }
 
 void gateway_node_leave(struct gateway_node *n)
@@ -138,5 +180,5 @@ void gateway_node_leave(struct gateway_node *n)
 
 	jsl_gateway_drain(n->gateway, drained, n);
 	if (event_base_once(d->base, -1, EV_TIMEOUT, overdue, n, &limit) < 0)
-		drained(n);
+		jsl_node_leave(n->node);
 }

@@ -8,6 +8,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/java.c %D%/java.h \
 	%D%/join.c %D%/join.h \
 	%D%/ports.c %D%/ports.h \
+	%D%/services.c %D%/services.h \
 	%D%/store.c %D%/store.h \
 	%D%/files/disk_watch.c %D%/files/disk_watch.h \
 	%D%/files/files.c %D%/files/files.h \

@@ -364,7 +364,8 @@ static uint64_t features_of(const struct jsl_conf *conf)
 {
 	uint64_t features = JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES | JSL_FEATURE_WORLD |
 			    JSL_FEATURE_GRADING | JSL_FEATURE_VARIABLES |
-			    JSL_FEATURE_RELEASES | JSL_FEATURE_STREAMS;
+			    JSL_FEATURE_RELEASES | JSL_FEATURE_STREAMS |
+			    JSL_FEATURE_SERVICES;
 
 	if (conf->runner.loopback)
 		features |= JSL_FEATURE_LOOPBACK;
@@ -398,6 +399,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	peer_transfers_offer(&p->transfers, &runner);
 	if (make_store(p, owner) == 0)
 		p->host = host_new(owner, p->store);
+	peer_services_init(&p->services, owner, &runner);
 	if (p->host != NULL)
 		r = jsl_peer_new(&peer, node, &runner, errmsg, sizeof(errmsg));
 	if (r < 0)
@@ -421,6 +423,7 @@ void peer_store_leave(struct peer_store *p)
 
 void peer_store_deinit(struct peer_store *p)
 {
+	peer_services_deinit(&p->services);
 	host_free(p->host);
 	disk_watch_free(p->disk_watch);
 	peer_transfers_deinit(&p->transfers);

@@ -10,6 +10,7 @@
 #include "app/peer/files/files.h"
 #include "app/peer/files/transfers.h"
 #include "app/peer/host/host.h"
+#include "app/peer/services.h"
 #include "app/store/store.h"
 
 struct peer_store {
@@ -19,6 +20,7 @@ struct peer_store {
 	struct host *host;
 	struct peer_files *files;
 	struct peer_transfers transfers;
+	struct peer_services services;
 	struct disk_watch *disk_watch;
 	struct jsl_node_journal journal;
 	struct event *timer;

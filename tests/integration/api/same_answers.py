@@ -37,6 +37,7 @@ INTENDED = [
     Intended("a function has the field owner", r"PUT /functions/", r"(?<= schedule) owner"),
     Intended("functions have the fields of releases", r"PUT /functions/",
              r" health_path| shutdown_ms| force"),
+    Intended("a function has the field services", r"PUT /functions/", r"(?<= network) services"),
     Intended("a function can be updated", r"PATCH /functions/none", ALL, r"no function none"),
     Intended("PATCH is among the allowed methods", r"OPTIONS ", r"(?<=DELETE), PATCH"),
     Intended("functions have the fields and limits of applications", r"PUT /(functions|keys)/",

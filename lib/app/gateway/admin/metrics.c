@@ -24,13 +24,24 @@ static void write_bounds(const struct jsl_http_stats *http, struct evbuffer *out
 			    http->crowded_out);
 }
 
+static void write_http(const struct jsl_gateway *g, const struct jsl_http_stats *http,
+		       struct evbuffer *out)
+{
+	jsl_metrics_http(out, http);
+	jsl_metrics_gauge(out, "http_service_connections",
+			  "Open connections between functions",
+			  g->ledger.total[JSL_RESOURCE_SERVICE_CONNECTIONS]);
+	jsl_metrics_gauge(out, "http_nested_calls", "Open calls between functions",
+			  g->ledger.total[JSL_RESOURCE_NESTED_CALLS]);
+}
+
 void jsl_gateway_metrics_write(void *arg, struct evbuffer *out)
 {
 	struct jsl_gateway *g = arg;
 	struct jsl_http_stats http;
 
 	jsl_http_stats(g->http, &http);
-	jsl_metrics_http(out, &http);
+	write_http(g, &http, out);
 	jsl_metrics_counter(out, "cache_hits_total", "Requests answered from the cache",
 			    g->cache.hits);
 	jsl_metrics_counter(out, "cache_misses_total",

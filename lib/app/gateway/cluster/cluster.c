@@ -8,7 +8,6 @@
 #include "app/daemon/health.h"
 #include "app/daemon/metrics.h"
 #include "app/gateway/cluster/cluster.h"
-#include "base/cleanup.h"
 
 struct jsl_node_info *
 jsl_gateway_cluster_members(const struct jsl_gateway_cluster *cluster, size_t *ret_n)
@@ -18,18 +17,6 @@ jsl_gateway_cluster_members(const struct jsl_gateway_cluster *cluster, size_t *r
 
 	*ret_n = infos != NULL ? cluster->infos(cluster->arg, infos, n) : 0;
 	return infos;
-}
-
-struct jsl_blob *jsl_gateway_cluster_pack(uint8_t kind, const ProtobufCMessage *message)
-{
-	size_t len = 1 + protobuf_c_message_get_packed_size(message);
-	jsl_autofree uint8_t *bytes = malloc(len);
-
-	if (bytes == NULL)
-		return NULL;
-	bytes[0] = kind;
-	(void)protobuf_c_message_pack(message, bytes + 1);
-	return jsl_blob_new(bytes, len);
 }
 
 /* ---- the cluster of a node: each function calls the one in jsl/node.h ---- */

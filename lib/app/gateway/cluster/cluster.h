@@ -7,7 +7,6 @@
  * this table of functions, so that tests can replace the cluster.
  */
 
-#include <protobuf-c/protobuf-c.h>
 #include <stdbool.h>
 
 #include <jsl/node.h>
@@ -51,8 +50,5 @@ struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node);
 /** The *@ret_n nodes of @cluster (given), or NULL without memory. */
 struct jsl_node_info *
 jsl_gateway_cluster_members(const struct jsl_gateway_cluster *cluster, size_t *ret_n);
-
-/** A request (given) with the byte @kind and then @message, or NULL without memory. */
-struct jsl_blob *jsl_gateway_cluster_pack(uint8_t kind, const ProtobufCMessage *message);
 
 #endif

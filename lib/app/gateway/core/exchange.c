@@ -9,7 +9,7 @@
 #include "app/gateway/core/exchange.h"
 #include "app/gateway/core/store_link.h"
 #include "app/gateway/render/json.h"
-#include "app/http/call.h"
+#include "app/http/service.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 
@@ -341,7 +341,9 @@ void jsl_exchange_revoke(struct jsl_gateway *g, const struct jsl_account *accoun
 	jsl_list_foreach_safe (it, &g->exchanges) {
 		struct jsl_exchange *x = jsl_container_of(it, struct jsl_exchange, node);
 
-		if (jsl_http_account(x->req) == account && !jsl_http_is_stranger(x->req))
+		if (jsl_http_account(x->req) == account &&
+		    !jsl_http_is_stranger(x->req) &&
+		    jsl_http_service_context(x->req) == NULL)
 			refuse_here(x, 401, "the key is unknown or deleted");
 	}
 }

@@ -13,6 +13,7 @@
 #include "app/gateway/functions/named_function.h"
 #include "app/gateway/functions/release.h"
 #include "app/gateway/functions/successors.h"
+#include "app/gateway/invoke/services.h"
 #include "app/gateway/jobs/job_request.h"
 #include "app/gateway/jobs/run.h"
 #include "app/gateway/render/store.h"
@@ -325,9 +326,12 @@ static bool check_network(const struct jsl_gateway *g, struct jsl_reader *r,
 		if (remedy != NULL)
 			return jsl_reader_refuse(
 				r, 400, "network[%zu] is no destination: %s", i, remedy);
-		if (jsl_destination_grant(&d, allowed, g->network.n) == JSL_GRANT_NONE)
-			return jsl_reader_refuse(r, 403, "%s",
-						 jsl_destination_explain(&d, why));
+		if (jsl_destination_grant(&d, allowed, g->network.n) != JSL_GRANT_NONE)
+			continue;
+		if (jsl_services_is_mistake(g, network->of[i]))
+			return jsl_reader_refuse(r, 403, JSL_SERVICES_MISTAKE,
+						 network->of[i]);
+		return jsl_reader_refuse(r, 403, "%s", jsl_destination_explain(&d, why));
 	}
 	return true;
 }

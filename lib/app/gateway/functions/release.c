@@ -9,6 +9,7 @@
 #include "app/gateway/functions/functions.h"
 #include "app/gateway/functions/named_function.h"
 #include "app/gateway/functions/release.h"
+#include "app/gateway/invoke/services.h"
 #include "app/gateway/render/store.h"
 #include "app/store/model/results.h"
 #include "base/util.h"
@@ -84,15 +85,30 @@ void jsl_release_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)
 
 /* ---- successes ---- */
 
+/* Takes @text. */
+static void add_warning(json_t **o, json_t *text)
+{
+	json_t *all = json_object_get(*o, "warnings");
+
+	all = all != NULL ? json_incref(all) : json_array();
+	jsl_json_append(&all, text);
+	jsl_json_set(o, "warnings", all);
+}
+
 void jsl_release_add_warnings(json_t **o, const Store__RpcReply *reply)
 {
-	for (size_t i = 0; i < reply->n_warnings; i++) {
-		json_t *all = json_object_get(*o, "warnings");
+	for (size_t i = 0; i < reply->n_warnings; i++)
+		add_warning(o, jsl_json_text(reply->warnings[i]));
+}
 
-		all = all != NULL ? json_incref(all) : json_array();
-		jsl_json_append(&all, jsl_json_text(reply->warnings[i]));
-		jsl_json_set(o, "warnings", all);
-	}
+/* The operator has allowed these destinations, and the function may work without them. */
+static void warn_of_network(json_t **o, const struct jsl_gateway *g,
+			    const Store__Texts *network)
+{
+	for (size_t i = 0; network != NULL && i < network->n_of; i++)
+		if (jsl_services_is_mistake(g, network->of[i]))
+			add_warning(o,
+				    json_sprintf(JSL_SERVICES_MISTAKE, network->of[i]));
 }
 
 json_t *jsl_release_json(const struct jsl_exchange *x, const Store__RpcReply *reply)
@@ -100,6 +116,7 @@ json_t *jsl_release_json(const struct jsl_exchange *x, const Store__RpcReply *re
 	json_t *o = jsl_function_describe(x, reply->functions[0]);
 
 	jsl_release_add_warnings(&o, reply);
+	warn_of_network(&o, x->gateway, reply->functions[0]->network);
 	if (reply->has_restored)
 		jsl_json_set(&o, "restored", jsl_json_integer(reply->restored));
 	return o;

@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "app/functions/pack.h"
 #include "app/gateway/cluster/fanout.h"
 #include "app/gateway/functions/worker_query.h"
 #include "base/cleanup.h"
@@ -67,7 +68,7 @@ struct jsl_worker_query *jsl_worker_query_new(struct jsl_gateway *g,
 {
 	jsl_autofree struct jsl_worker_query *q = calloc(1, sizeof(*q));
 	jsl_autounref struct jsl_blob *request =
-		jsl_gateway_cluster_pack((uint8_t)opts->kind, opts->query);
+		jsl_message_pack((uint8_t)opts->kind, opts->query);
 	const struct jsl_fanout_opts fanout = {
 		.base = g->base,
 		.cluster = &g->cluster,

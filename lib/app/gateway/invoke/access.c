@@ -12,6 +12,7 @@
 #include "app/gateway/core/auth.h"
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/hosts.h"
+#include "app/http/service.h"
 #include "base/clock.h"
 #include "base/util.h"
 
@@ -36,6 +37,13 @@ static const struct jsl_http_pass student = JSL_HTTP_REFUSAL(
 	403, "forbidden",
 	"this function is a private task, so only its owner may call it; send your "
 	"solution with POST /jobs");
+static const struct jsl_http_pass no_hosting = JSL_HTTP_REFUSAL(
+	403, "forbidden",
+	"the owner of the calling function needs an API key with hosting");
+static const struct jsl_http_pass other_owner =
+	JSL_HTTP_REFUSAL(403, "forbidden",
+			 "the service has another owner than when the caller listed it; "
+			 "if you trust that owner, list it again (update --service)");
 static const struct jsl_http_pass not_found =
 	JSL_HTTP_REFUSAL(404, "not_found", "there is no such function or version");
 static const struct jsl_http_pass unknown_host = JSL_HTTP_REFUSAL(
@@ -121,7 +129,17 @@ static bool is_stranger(const struct jsl_http_req *req)
 	       (credential == JSL_HTTP_NONE_NEEDED && jsl_http_is_foreign(req));
 }
 
-/* Returns the refusal, or NULL. */
+/* Each check returns the refusal, or NULL. */
+static const struct jsl_http_pass *check_access(const struct jsl_access *a)
+{
+	if (a->endpoint != NULL && a->endpoint->access == STORE__ACCESS__ACCESS_OWNER &&
+	    !a->is_owner)
+		return &not_owner;
+	if (a->endpoint != NULL && a->endpoint->of_assignment && !a->is_owner)
+		return &student;
+	return NULL;
+}
+
 static const struct jsl_http_pass *check_caller(const struct jsl_gateway *g,
 						const struct jsl_http_req *req,
 						const struct jsl_access *a)
@@ -140,12 +158,7 @@ static const struct jsl_http_pass *check_caller(const struct jsl_gateway *g,
 		return knows_all(g) ? &foreign : &unchecked;
 	if (a->endpoint == NULL && !jsl_store_client_has_old_leader(g->store_client))
 		return knows_all(g) ? &not_found : &unchecked;
-	if (a->endpoint != NULL && a->endpoint->access == STORE__ACCESS__ACCESS_OWNER &&
-	    !a->is_owner)
-		return &not_owner;
-	if (a->endpoint != NULL && a->endpoint->of_assignment && !a->is_owner)
-		return &student;
-	return NULL;
+	return check_access(a);
 }
 
 /* A call without a credential counts for the owner of the function. */
@@ -215,11 +228,50 @@ static void judge_host(const struct jsl_gateway *g, const struct jsl_http_req *r
 		a->pass = knows_all(g) ? unknown_host : unchecked;
 }
 
+static const struct jsl_http_pass *check_ticket(const struct jsl_gateway *g,
+						const struct jsl_access_ticket *ticket,
+						const struct jsl_access *a)
+{
+	if (ticket->caller_owner != 0 && (a->key == NULL || !a->key->hosting))
+		return knows_all(g) ? &no_hosting : &unchecked_key;
+	if (a->endpoint == NULL)
+		return knows_all(g) ? &not_found : &unchecked;
+	if (a->endpoint->owner != ticket->target_owner)
+		return &other_owner;
+	return check_access(a);
+}
+
+static void judge_ticket(const struct jsl_gateway *g, const struct jsl_http_req *req,
+			 const struct jsl_access_ticket *ticket, struct jsl_access *a)
+{
+	const struct jsl_http_pass *refusal;
+
+	strcpy(a->name, ticket->target);
+	a->qualifier = ticket->qualifier;
+	a->caller = ticket->caller;
+	a->key = jsl_store_client_owner(g->store_client, ticket->caller_owner);
+	look_up(g, a);
+	a->is_owner |= ticket->caller_owner == 0;
+	refusal = check_ticket(g, ticket, a);
+	a->is_owner = false; /* the caller might pass a trace on to its own clients */
+	if (refusal != NULL)
+		a->pass = *refusal;
+	else if (strcmp(jsl_http_method_name(req), "CONNECT") == 0)
+		a->pass = tunnel;
+	else if (a->key != NULL)
+		a->pass = (struct jsl_http_pass){.sponsor = a->key->hash.data,
+						 .calls_max = a->key->calls};
+}
+
 void jsl_access_judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		      struct jsl_access *ret_access)
 {
+	const struct jsl_access_ticket *ticket = jsl_http_service_context(req);
+
 	*ret_access = (struct jsl_access){.key = jsl_auth_key(g, req)};
-	if (jsl_http_has_own_host(req))
+	if (ticket != NULL)
+		judge_ticket(g, req, ticket, ret_access);
+	else if (jsl_http_has_own_host(req))
 		judge_host(g, req, ret_access);
 	else if (read_name(req, ret_access))
 		judge(g, req, ret_access);

@@ -15,6 +15,14 @@
 /* Bytes of NAME@ALIAS with its null byte. */
 #define JSL_ACCESS_NAME_MAX (JSL_FIELDS_NAME_MAX + JSL_STORE_ALIAS_MAX + 2)
 
+/** W22: the context of a service connection. It replaces the host and the credential. */
+struct jsl_access_ticket {
+	char caller[JSL_FIELDS_NAME_MAX + 1], target[JSL_FIELDS_NAME_MAX + 1];
+	char host[JSL_FIELDS_NAME_MAX + sizeof(JSL_STORE_SERVICE_SUFFIX)];
+	struct jsl_qualifier qualifier;
+	uint64_t caller_owner, target_owner; /* numbers of API keys; 0: administrators */
+};
+
 /** The pointers are borrowed until the next event of the service. */
 struct jsl_access {
 	struct jsl_http_pass pass; /* with a refusal, the other fields may be missing */
@@ -23,6 +31,7 @@ struct jsl_access {
 	/* NULL without a refusal: the leader runs 0.2, so the function is a program. */
 	const Store__Endpoint *endpoint;
 	const Store__ApiKey *key; /* of the caller, or NULL */
+	const char *caller;	  /* the name of the calling function, or NULL */
 	bool is_owner;		  /* or an administrator: the caller may see traces */
 };
 

@@ -10,6 +10,7 @@
 
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/call.h"
+#include "app/http/service.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/siphash.h"
@@ -95,13 +96,15 @@ void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 		      const struct jsl_call *call, jsl_call_end_fn on_end)
 {
 	struct jsl_call_context *c = jsl_call_of(x);
+	bool nested = jsl_http_service_context(x->req) != NULL;
 	int r;
 
 	c->number = e->number;
 	c->version = e->version;
 	c->owner = e->owner;
 	c->on_end = on_end;
-	r = jsl_invoker_call(x->gateway->invoker, e, call, take_end, x, &c->invocation);
+	r = jsl_invoker_call(x->gateway->invoker, e, call, nested, take_end, x,
+			     &c->invocation);
 	if (r == -EMSGSIZE)
 		jsl_exchange_problem(x, 413, "too_large",
 				     "the request is too large for a worker");

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "app/functions/pack.h"
 #include "app/gateway/invoke/call.h"
 #include "app/gateway/invoke/dropped_headers.h"
 #include "base/cleanup.h"
@@ -140,7 +141,7 @@ static void send_note(const struct jsl_exchange *x, uint64_t worker,
 	note.request_id = (char *)x->request_id;
 	note.text = text;
 	if (text != NULL)
-		request = jsl_gateway_cluster_pack(JSL_MESSAGE_NOTE, &note.base);
+		request = jsl_message_pack(JSL_MESSAGE_NOTE, &note.base);
 	if (request != NULL)
 		(void)g->cluster.request(g->cluster.arg, worker, request, NOTE_TIMEOUT_MS,
 					 ignore_reply, NULL, &id);

@@ -19,6 +19,7 @@
 struct jsl_headers_in {
 	const char *request_id;
 	const char *key_name;	 /* of the caller, or NULL */
+	const char *caller;	 /* the name of the calling function, or NULL */
 	const char *prefix;	 /* of the path, which the handler does not see; or "" */
 	bool with_authorization; /* a public function or a server; both need `hosting` */
 	uint64_t body_len;	 /* or JSL_HTTP_UNKNOWN_LEN */

@@ -207,9 +207,10 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 	const struct jsl_headers_in in = {
 		.request_id = x->request_id,
 		.key_name = a->key != NULL ? a->key->name : NULL,
+		.caller = a->caller,
 		.prefix = prefix,
-		.with_authorization =
-			jsl_endpoint_is_public(a->endpoint) || a->endpoint->server,
+		.with_authorization = jsl_endpoint_is_public(a->endpoint) ||
+				      a->endpoint->server || a->caller != NULL,
 		.body_len = is_buffered ? call.body.len : jsl_http_body_len(x->req),
 	};
 

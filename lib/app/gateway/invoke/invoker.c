@@ -466,8 +466,8 @@ static int route(struct jsl_invocation *c, uint64_t now_us, const Store__Endpoin
 }
 
 int jsl_invoker_call(struct jsl_invoker *v, const Store__Endpoint *endpoint,
-		     const struct jsl_call *call, jsl_invocation_fn done, void *arg,
-		     struct jsl_invocation **ret_invocation)
+		     const struct jsl_call *call, bool nested, jsl_invocation_fn done,
+		     void *arg, struct jsl_invocation **ret_invocation)
 {
 	struct jsl_message_call message = {
 		.number = endpoint->number,
@@ -483,6 +483,7 @@ int jsl_invoker_call(struct jsl_invoker *v, const Store__Endpoint *endpoint,
 		return -ENOMEM;
 	*c = (struct jsl_invocation){.invoker = v, .done = done, .arg = arg};
 	c->routed.repeatable = may_repeat(endpoint, call);
+	c->routed.nested = nested;
 	c->routed.handshake = (call->flags & JSL_CALL_WEBSOCKET) != 0;
 	c->routed.stream = c->stream = jsl_stream_ref(call->stream);
 	jsl_list_push_back(&v->calls, &c->list);

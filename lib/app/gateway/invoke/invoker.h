@@ -59,7 +59,8 @@ bool jsl_invoker_has_worker(struct jsl_invoker *invoker);
 
 /**
  * Call the handler @endpoint. @endpoint and @call are copied. @done gets exactly one end,
- * unless the call is cancelled. *@ret_invocation is valid until then.
+ * unless the call is cancelled. *@ret_invocation is valid until then. @nested: a function
+ * is waiting for the call (W22).
  *
  * The invoker takes a reference to call->stream. If the answer has a stream, the
  * invocation stays valid, and fails the streams when the worker is lost. Cancel it after
@@ -68,8 +69,8 @@ bool jsl_invoker_has_worker(struct jsl_invoker *invoker);
  * Returns 0, -EMSGSIZE or -ENOMEM.
  */
 int jsl_invoker_call(struct jsl_invoker *invoker, const Store__Endpoint *endpoint,
-		     const struct jsl_call *call, jsl_invocation_fn done, void *arg,
-		     struct jsl_invocation **ret_invocation);
+		     const struct jsl_call *call, bool nested, jsl_invocation_fn done,
+		     void *arg, struct jsl_invocation **ret_invocation);
 
 /**
  * The client has left. The worker drops the call if it has not started (W6). Inside the

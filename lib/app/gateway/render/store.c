@@ -326,6 +326,9 @@ void jsl_render_grants(json_t **o, const Store__FunctionView *view)
 	jsl_json_set(o, "network",
 		     network != NULL ? texts_json(network->of, network->n_of)
 				     : json_array());
+	if (view->services != NULL)
+		jsl_json_set(o, "services",
+			     texts_json(view->services->of, view->services->n_of));
 }
 
 static void set_bytes_or_null(json_t **o, const char *key, bool has,

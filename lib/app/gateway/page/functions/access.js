@@ -13,8 +13,9 @@ const OPEN = "Other keys get its traces, and can use its files and tests in thei
 
 /** @param {OpenFunction} fn */
 function isAlwaysPrivate({ kind, env, request = {} }) {
-	const { jars, network, support, checker } = request;
-	return kind !== "program" || [env, jars, network, support, checker].some(list => list?.length);
+	const { jars, network, services, support, checker } = request;
+	const lists = [env, jars, network, services, support, checker];
+	return kind !== "program" || lists.some(list => list?.length);
 }
 
 function set() {

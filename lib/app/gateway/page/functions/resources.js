@@ -26,6 +26,7 @@ const DETAILS = {
 	repeat: { choices: { false: "Only GET and HEAD", true: "Every method" } },
 	event: { choices: EVENTS, applies: fn => fn.kind === "handler" },
 	network: { example: "db.example:5432" },
+	services: { example: "stock billing@prod" },
 	port: { usual: 8080, applies: fn => isApplication(fn) && fn.kind === "server" },
 	health_path: { example: "/health", applies: fn => fn.kind === "server" },
 	max_streams: { applies: fn => fn.kind === "server" },

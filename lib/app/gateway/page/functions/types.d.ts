@@ -51,6 +51,7 @@ interface DeployedFunction extends ListedFunction {
 	host: string | null;
 	env?: string[];
 	network?: string[];
+	services?: string[];
 	application?: true;
 	warnings?: string[];
 }

@@ -1,0 +1,6 @@
+# Calls between functions.
+service_long_tests = %D%/service_failover.py %D%/service_grants.py %D%/service_limits.py \
+	%D%/service_streams.py %D%/service_upgrade.py
+integration_tests += %D%/service_calls.py
+long_tests += $(service_long_tests)
+EXTRA_DIST += $(service_long_tests) %D%/Caller.java %D%/service_caller.py %D%/service_calls.py
