@@ -591,6 +591,33 @@ await test("the editor runs the source of an application within the limits of a 
 	await sees(page, "#view-run", "4242");
 });
 
+await test("an administrator allows a domain, and the function gets and loses it", async () => {
+	const host = "a-rather-long-name-for-a-narrow-screen.example.org";
+	await api("PUT", "keys/tenant", {});
+	await api("PUT", "functions/hosted", { source: handler("one"), owner: "tenant", force: true });
+	await api("PUT", "functions/hosted/aliases/prod", { version: 1 });
+	const page = await open(`${OPEN_URL}/#functions/hosted/settings`, { width: 360, expected: /status of 403/ });
+	await press(page, "Add a domain…");
+	await control(page, "Host name").fill(host.toUpperCase());
+	await control(page, "Version or alias").selectOption("prod");
+	await submit(page);
+	await refusal(page, "tenant may not use the domain");
+	await audit(page);
+	const keys = await open(`${OPEN_URL}/#keys`);
+	await press(keys, "Change (tenant)");
+	await control(keys, "Allowed domains").fill("a.test, *.example.org");
+	await accept(keys);
+	await accept(page);
+	await sees(page, "#fn-domains", host);
+	await audit(page);
+	assert.deepEqual((await api("GET", "functions/hosted")).domains, [`${host}=prod`]);
+	await press(page, `Remove ${host}`);
+	await accept(page);
+	await sees(page, "#fn-domains", "No custom domains");
+	await api("DELETE", "functions/hosted");
+	await api("DELETE", "keys/tenant");
+});
+
 await test("resources, access, variables, aliases and the schedule change", async () => {
 	await api("PUT", "functions/tuned", { source: handler("one"), env: { CITY: "Rome", OLD: "x" }, schedule: "@yearly" });
 	await api("PUT", "functions/tuned/aliases/prod", { version: 1 });

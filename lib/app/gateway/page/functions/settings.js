@@ -5,6 +5,7 @@ import { confirmLoss } from "../dialog.js";
 import { $ } from "../dom.js";
 import { showAccess } from "./access.js";
 import { current } from "./current.js";
+import { showDomains } from "./domains.js";
 import { showResources } from "./resources.js";
 import { goTo, pathOf } from "./routes.js";
 import { showSchedule } from "./schedule.js";
@@ -26,6 +27,7 @@ export const settingsTab = {
 		showVariables(fn);
 		showSchedule(fn);
 		showAccess(fn);
+		showDomains(fn);
 		showResources(fn);
 	},
 };

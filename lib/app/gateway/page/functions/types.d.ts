@@ -43,6 +43,7 @@ interface KeptVersion extends FunctionVersion {
 
 interface ListedFunction extends FunctionVersion {
 	aliases: Record<string, number>;
+	domains?: string[];
 	problems?: Record<"code" | "message", string>[];
 }
 

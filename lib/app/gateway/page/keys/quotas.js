@@ -34,6 +34,18 @@ function quotaControl({ name, title = name, min = 0, max, default: usual = 0, ze
 	return { node: field(title, input), change: () => (now() === before ? {} : { [name]: now() }) };
 }
 
+/** @param {string[]} stored */
+function domainsControl(stored = []) {
+	const before = stored.join(" ");
+	const input = el("input", { value: before, autocapitalize: "off", spellcheck: false });
+	const hint = "For example, shop.example.org *.example.net. Functions lose all other domains.";
+	const domains = () => input.value.toLowerCase().match(/[^\s,]+/g) ?? [];
+	return {
+		node: field("Allowed domains", input, hint),
+		change: () => (input.value === before ? {} : { domains: domains() }),
+	};
+}
+
 function section(title, isOpen, nodes) {
 	const details = el(
 		"details",
@@ -56,15 +68,18 @@ export function quotaControls(key, suggested = key) {
 	const switches = SWITCHES.map(field =>
 		switchControl(field, key?.[field.name], suggested?.[field.name]),
 	);
+	const domains = domainsControl(key?.domains);
 	const limits = limitControls(key?.limits ?? {}, {}, { withApplications: true });
 	const quotaNodes = quotas.map(quota => quota.node);
 	const nodes = [
 		...switches.map(control => control.node),
+		domains.node,
 		section("Quotas", key !== undefined, quotaNodes),
 		section("Highest limits of a run", false, limits.nodes),
 	];
 	const read = () => ({
 		...Object.assign({}, ...[...quotas, ...switches].map(control => control.change())),
+		...domains.change(),
 		limits: limits.read(),
 	});
 	return { nodes, read };

@@ -8,6 +8,7 @@ interface Key extends Record<"running" | "waiting" | "per_minute", number> {
 	name: string;
 	hosting: boolean;
 	submit_only: boolean;
+	domains: string[];
 	limits: RunLimits;
 	usage: Record<"running" | "waiting" | "this_minute" | "jobs" | "bytes", number> & {
 		functions?: number;
