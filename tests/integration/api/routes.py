@@ -57,6 +57,8 @@ class Examples(unittest.TestCase):
             answer = api.send(method, path, body, Content_Type=media, **headers)
             if (method, path) == ("POST", "/voters"):
                 self.assertIn(b"change-voters", answer.body)  # which --dev does not allow
+            elif path.startswith("/known-host"):
+                self.assertIn("trusted-proxies", answer.body["detail"])  # --dev has none
             else:
                 self.assertLess(answer.status, 300, (method, path, answer))
             if (method, path) == ("POST", "/jobs"):

@@ -33,6 +33,8 @@ def main() -> int:
         name = re.findall(r"public class (\w+)", source)[0]
         Path(f"{name}.java").write_text(source, encoding="utf-8")
     console = "".join(blocks(page, "console")).replace(DEV_URL, os.environ["JSL_GATEWAY"])
+    port = os.environ["JSL_GATEWAY"].rpartition(":")[2]
+    console = console.replace(".localhost:8888", f".localhost:{port}")
     steps = re.findall(r"^\$ ((?:.*\\\n)*.*\n)((?:(?!\$ ).*\n)*)", console, re.M)
     assert len(steps) == page.count("\n$ ") > 0, "a command stands outside of a console block"
     script = "".join(f"{command}printf '\\0%d\\0' $?\n" for command, _ in steps)
