@@ -59,7 +59,9 @@ isolation_tests = \
 system_tests = \
 	tests/apps/quick.sh \
 	tests/apps/smoke.sh \
+	tests/integration/reverse_proxies.py \
 	tests/integration/upgrade.sh \
+	tests/integration/api/domains_mixed.py \
 	tests/integration/api/owners_mixed.sh \
 	tests/integration/api/profiles_mixed.py \
 	tests/integration/servers/rolling_restart.py \

@@ -46,7 +46,6 @@ cluster_tests = \
 	%D%/poison.sh \
 	%D%/refusals.sh \
 	%D%/restarts.sh \
-	%D%/reverse_proxies.py \
 	%D%/secret.sh \
 	%D%/voter_lists.sh \
 	%D%/voter_replaced.sh \
@@ -56,7 +55,7 @@ cluster_long = %D%/cgroup_v2.sh %D%/compiled.sh %D%/growth.sh %D%/java_beside.sh
 	%D%/instances.sh %D%/java_surroundings.sh %D%/jdks.sh \
 	%D%/jobs_kills.sh %D%/jobs_live.sh %D%/jobs_retries.sh %D%/run_events.sh \
 	%D%/journal_soak.sh %D%/many.sh %D%/pods.sh %D%/slow_syncs.sh %D%/soak.sh \
-	%D%/node_ports.sh %D%/stretched.sh %D%/upgrade.sh %D%/worker_unfit.sh
+	%D%/node_ports.sh %D%/reverse_proxies.py %D%/stretched.sh %D%/upgrade.sh %D%/worker_unfit.sh
 long_tests += $(cluster_long)
 EXTRA_DIST += $(cluster_tests) $(cluster_long) %D%/cluster.sh %D%/needs.sh %D%/rows.sh \
 	%D%/compiled.c %D%/jobs_client.py %D%/jobs_cluster.sh %D%/stepped_clock.sh

@@ -133,5 +133,58 @@ class Calls(unittest.TestCase):
             client.ok("GET", "/")
 
 
+def count(counter: str) -> int:
+    return int(api.ok("GET", f"/fn/live/count?of={counter}").text)
+
+
+class Streams(unittest.TestCase):
+    def test_an_event_arrives_before_its_stream_ends(self) -> None:
+        for client, prefix in ways_to("live"):
+            with client.open("GET", f"{prefix}/events?count=1&id=event&wait") as stream:
+                self.assertEqual(next(read_events(stream))["data"], "0")
+                api.ok("GET", "/fn/live/release?of=event")
+                self.assertEqual(stream.read(), b"")
+
+    def test_the_function_notices_a_client_that_leaves(self) -> None:
+        for i, (client, prefix) in enumerate(ways_to("live")):
+            with client.open("GET", f"{prefix}/events?id=left{i}") as stream:
+                next(read_events(stream))
+            wait_for("a write to fail", lambda: count(f"left{i}.failed"))
+
+    def test_a_cut_body_does_not_look_complete(self) -> None:
+        """Caddy 2.6 hides the abort of a response without a length; see deploy/Caddyfile."""
+        is_old = subprocess.check_output([find_program("caddy"), "version"]).startswith(b"2.6.")
+        for client, prefix in ways_to("live"):
+            length = "&length=99" if is_old and client.authority == caddy.authority else ""
+            path = f"{prefix}/events?count=1&id=cut&wait&end=throw{length}"
+            with client.open("GET", path) as stream:
+                next(read_events(stream))
+                api.ok("GET", "/fn/live/release?of=cut")
+                self.assertRaises(CONNECTION_ERRORS, stream.read)
+
+    def test_an_upload_arrives_before_it_is_complete(self) -> None:
+        for i, (client, prefix) in enumerate(ways_to("live")):
+            with closing(client.connect()) as connection:
+                connection.begin("POST", f"{prefix}/upload?id=up{i}", LARGE[:1 << 20],
+                                 Content_Length=str(len(LARGE)))
+                wait_for("the first bytes", lambda: count(f"up{i}.read"))
+                connection.send(LARGE[1 << 20:])
+                self.assertEqual(connection.receive().text, checksum(LARGE))
+
+    def test_http2_carries_large_bodies(self) -> None:
+        body = LARGE[:7 << 20]
+        for client, prefix in ways_to("live"):
+            self.assertEqual(http2(client, f"{prefix}/upload", body).decode(), checksum(body))
+            self.assertEqual(checksum(http2(client, f"{prefix}/download?bytes={len(body)}")),
+                             checksum(body))
+
+    def test_websocket(self) -> None:
+        for client, prefix in ways_to("live"):
+            with WebSocket(client, f"{prefix}/ws", Origin=client.url()) as websocket:
+                for message in b"hello", LARGE[:100_000]:
+                    self.assertEqual(websocket.ask(message), message)
+        wait_for("the WebSockets to close", lambda: count("websockets") == 0)
+
+
 with cluster:
     unittest.main()

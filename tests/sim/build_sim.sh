@@ -50,7 +50,7 @@ sources() {
 	pool*) echo "$src"/lib/{base/*,app/functions/pool/*}.c "$src/tests/unit/test_$1.c" && return ;;
 	operator | linear) world_sources && echo "$src"/tests/sim/{linear,operator_*,options}.c ;;
 	store) store_sources && echo "$src"/tests/sim/{store/{aliaser,intruder,students,test_sim_store},options}.c && return ;;
-	schedule | rollouts) store_sources && echo "$src"/tests/sim/{store/test_sim_"$1",options}.c && return ;;
+	domains | schedule | rollouts) store_sources && echo "$src"/tests/sim/{store/test_sim_"$1",options}.c && return ;;
 	uploads) store_sources && echo "$src"/tests/sim/{store/*uploads*,options}.c && return ;;
 	store_rules) store_sources && echo "$src"/tests/unit/test_store.c && return ;;
 	store_outputs)

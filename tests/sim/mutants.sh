@@ -40,6 +40,8 @@ none|store_backup|0|nothing
 none|store_grants|0|nothing
 none|store_keys|0|nothing
 none|store_owners|0|nothing
+none|store_domains|0|nothing
+none|domains|100|nothing
 none|store_parts|0|nothing
 none|pool|0|nothing
 none|pool_replace|0|nothing
@@ -317,6 +319,12 @@ S42_RIGHTS|store_rollouts|0|a withdrawn right aborts rollouts
 S43_FORCE|store_rollouts|0|force stops the old instances
 S44_OWNER|store_updates|0|only the owner merges
 S44_SECRETS|store_updates|0|a rollback respects S37
+S45_UNIQUE|domains|100|a domain belongs to one function
+S45_GRANT|domains|100|a domain needs a grant
+S45_WITHDRAWN|domains|100|a domain ends with its grant
+S46_WAIT|store_domains|0|a field waits for all gateways
+S46_WITHHELD|store_domains|0|an older gateway gets no version with it
+S46_NEWEST|store_domains|0|nor a replaced version in its place
 S17_FIELDS|store_owners|0|a field waits for its format
 S17_LEADER|store_owners|0|an older leader gets no newer field
 S29_KEEPS|store|3000|an alias keeps its version

@@ -114,6 +114,10 @@ unit_tests += %D%/test_store_applications
 %C%_test_store_applications_SOURCES = %D%/test_store_applications.c $(store_sim)
 %C%_test_store_applications_LDADD = $(store_ldadd)
 
+unit_tests += %D%/test_store_domains
+%C%_test_store_domains_SOURCES = %D%/test_store_domains.c $(store_sim)
+%C%_test_store_domains_LDADD = $(store_ldadd)
+
 unit_tests += %D%/test_store_owners
 %C%_test_store_owners_SOURCES = %D%/test_store_owners.c $(store_sim)
 %C%_test_store_owners_LDADD = $(store_ldadd)

@@ -209,6 +209,22 @@ START_TEST(refuses_domains_that_are_no_names)
 }
 END_TEST
 
+#define PROXY(text)                                                       \
+	PEER "gateway 2 {\n trusted-proxies = {\"::1\", \"10.0.0.0/8\", " \
+	     "\"fd00::/128\", \"" text "\"} }"
+
+START_TEST(refuses_proxies_that_are_no_networks)
+{
+	refuse(PROXY("proxy.example"), 3,
+	       "trusted-proxies has \"proxy.example\": write an IP address");
+	refuse(PROXY("10.0.0.1:80"), 3, "without a port");
+	refuse(PROXY("10.0.0.0/33"), 3, "\"10.0.0.0/33\": write a prefix length");
+	refuse(PROXY("::/129"), 3, "prefix length");
+	refuse(PROXY("10.0.0.0/"), 3, "prefix length");
+	refuse(PROXY("10.0.0.0/8x"), 3, "prefix length");
+}
+END_TEST
+
 #define ORIGIN(text) PEER "gateway 2 {\n origins = {\"http://a:81\", \"" text "\"} }"
 
 START_TEST(refuses_origins_that_no_browser_sends)
@@ -598,9 +614,9 @@ END_TEST
 SUITE_MAIN("conf", every_key_has_a_default, a_chosen_lease_grows_only_with_a_chosen_limit,
 	   reads_every_section, reads_lists, refuses_bad_lists,
 	   reads_the_destinations_of_functions, refuses_domains_that_are_no_names,
-	   refuses_origins_that_no_browser_sends, refuses_what_could_be_meant_otherwise,
-	   takes_the_text_files_of_windows, takes_utf_16,
-	   names_the_character_that_is_out_of_place, refuses_unknown_names,
+	   refuses_proxies_that_are_no_networks, refuses_origins_that_no_browser_sends,
+	   refuses_what_could_be_meant_otherwise, takes_the_text_files_of_windows,
+	   takes_utf_16, names_the_character_that_is_out_of_place, refuses_unknown_names,
 	   refuses_bad_values, refuses_bad_nodes, loopback_is_of_each_machine,
 	   refuses_to_be_open_by_accident, refuses_what_is_no_file, picks_a_node_by_id,
 	   explicit_limits_of_the_runner_hold_for_applications,

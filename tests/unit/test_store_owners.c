@@ -51,15 +51,6 @@ static const Store__ApiKeyView *usage(const char *key)
 	return sim_await(named(KIND(KEYS), NULL, key), 0)->keys[0];
 }
 
-/* The leader admits the next request before it has applied @d. */
-static void send_ahead(struct sim_draft *d)
-{
-	for (size_t i = 0; i < VOTERS; i++)
-		sim.nodes[i].disk.idle_at = sim.now + MS(300);
-	sim_send(&sim.nodes[PEERS], d, 0, ignore, NULL);
-	PASS(50);
-}
-
 /* A snapshot, from which the sums are computed anew, must give the same accounts. */
 static void finish(void)
 {

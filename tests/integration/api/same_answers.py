@@ -33,6 +33,7 @@ class Intended(NamedTuple):
 INTENDED = [
     Intended("an API key may be submit-only", "",
              r',"submit_only":false|(?<= hosting) submit_only'),
+    Intended("functions and API keys have domains", "", r',"domains":\[\]| domains'),
     Intended("the usage of an API key has its files", "", r',"files":\d+,"file_bytes":\d+'),
     Intended("a function has the field owner", r"PUT /functions/", r"(?<= schedule) owner"),
     Intended("functions have the fields of releases", r"PUT /functions/",

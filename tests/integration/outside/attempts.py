@@ -28,6 +28,7 @@ def code_fields(thief: str, own_file: str, destination: str) -> dict[str, Any]:
         "max_instances": 1, "start_ms": 1, "idle_ms": 1, "owner": "@admin", "native": True,
         "services": ["thief"],
         "jvm_options": ["-javaagent:f"], "port": 9000, "main_jar": "f", "class_path": ["."],
+        "domains": ["thief.example.org"],
         "health_path": "/", "shutdown_ms": 1, "force": True}
 
 

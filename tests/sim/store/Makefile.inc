@@ -25,6 +25,10 @@ sim_tests += %D%/test_sim_rollouts
 %C%_test_sim_rollouts_SOURCES = %D%/test_sim_rollouts.c tests/sim/options.c $(store_sim)
 %C%_test_sim_rollouts_LDADD = $(store_ldadd)
 
+sim_tests += %D%/test_sim_domains
+%C%_test_sim_domains_SOURCES = %D%/test_sim_domains.c tests/sim/options.c $(store_sim)
+%C%_test_sim_domains_LDADD = $(store_ldadd)
+
 # The same cluster with files on its disks.
 uploads_sim = $(store_sim) %D%/uploads.h %D%/uploads_clients.c %D%/uploads_disks.c %D%/uploads_rules.c
 

@@ -61,6 +61,15 @@ static inline struct jsl_queue_id submit_delayed(struct sim_draft *d)
 	return submit(d);
 }
 
+/* The leader admits the next request before it has applied @d. */
+static inline void send_ahead(struct sim_draft *d)
+{
+	for (size_t i = 0; i < VOTERS; i++)
+		sim.nodes[i].disk.idle_at = sim.now + MS(300);
+	sim_send(&sim.nodes[PEERS], d, 0, ignore, NULL);
+	PASS(50);
+}
+
 static inline void begin_with_keys(void)
 {
 	begin();

@@ -63,6 +63,7 @@ struct sim_node {
 	uint64_t id, life;
 	bool accepts_loss;	     /* only its store is told so */
 	bool is_old;		     /* it announces no features */
+	bool omits_format;	     /* in its subscription, as a node of 0.3 does */
 	uint64_t lacks_features;     /* that its release or its machine lacks */
 	uint64_t more_features;	     /* that its configuration adds */
 	struct jsl_cluster *cluster; /* NULL: down */
@@ -232,6 +233,8 @@ struct sim_draft {
 	Store__Variables env;
 	Store__Variable variables[2], *variable_list[2];
 	Store__ApiKey key;
+	Store__Texts domains;
+	char *domain_list[2];
 	Store__Cursor cursor;
 	uint8_t id[JSL_STORE_ID_LEN], hash[JSL_STORE_HASH_LEN],
 		secret[JSL_STORE_HASH_LEN];
@@ -266,6 +269,9 @@ void sim_add_case(struct sim_draft *d, const char *input, const char *expected);
 void sim_add_variable(struct sim_draft *d, const char *name, const char *value);
 /* Gives the function a JVM option, and a `main` by which T21 recognizes its runs. */
 struct sim_draft *sim_with_option(struct sim_draft *d);
+/* Sets the domains of a function, or the grants of a key. Either text may be NULL. */
+struct sim_draft *sim_with_domains(struct sim_draft *d, const char *first,
+				   const char *second);
 void sim_set_idempotency(struct sim_draft *d, uint64_t number);
 struct jsl_store_rpc *sim_send(struct sim_node *gateway, struct sim_draft *d,
 			       uint64_t wait_us, jsl_store_reply_fn fn, void *arg);

@@ -289,10 +289,25 @@ static void check_for_secret(const struct sim_node *gateway, const struct jsl_bl
 			 gateway->id);
 }
 
+/* The message of @ev (given) if a node that omits its format has sent it, or NULL. */
+static struct jsl_blob *without_format(const struct jsl_service_event *ev)
+{
+	jsl_autorelease Store__Message *m = NULL;
+
+	if (ev->type != JSL_SERVICE_FROM_NODE || !sim.nodes[ev->node.id - 1].omits_format)
+		return NULL;
+	m = jsl_store_unpack(&store__message__descriptor, jsl_store_bytes(ev->data));
+	m->has_format = false;
+	return jsl_store_pack(&m->base);
+}
+
 static void on_service(struct sim_node *n, const struct sim_event *ev)
 {
 	struct notice *it = jsl_blob_fill(ev->copy);
+	jsl_autounref struct jsl_blob *older = without_format(&it->event);
 
+	if (older != NULL)
+		it->event.data = older;
 	it->event.message = &it->message;
 	it->event.voters = &it->voters;
 	if (n->store != NULL)

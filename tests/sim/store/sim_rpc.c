@@ -188,6 +188,22 @@ struct sim_draft *sim_with_option(struct sim_draft *d)
 	return d;
 }
 
+struct sim_draft *sim_with_domains(struct sim_draft *d, const char *first,
+				   const char *second)
+{
+	store__texts__init(&d->domains);
+	d->domains.of = d->domain_list;
+	if (first != NULL)
+		d->domain_list[d->domains.n_of++] = (char *)first;
+	if (second != NULL)
+		d->domain_list[d->domains.n_of++] = (char *)second;
+	if (d->rpc.key != NULL)
+		d->key.domains = &d->domains;
+	else
+		d->request.domains = &d->domains;
+	return d;
+}
+
 void sim_set_idempotency(struct sim_draft *d, uint64_t number)
 {
 	memcpy(d->secret, &number, sizeof(number));
