@@ -2,7 +2,8 @@
 /*
  * The body of a request. Its content is collected in c->content, as a whole or in pieces,
  * or it is written to the stream of a call. If that stream ends early, the rest of the
- * content is discarded. The client's side of a tunnel is a body that ends with a FIN.
+ * content is discarded, because many clients read a response only after they have sent
+ * their body. The client's side of a tunnel is a body that ends with a FIN.
  */
 
 #include "config.h"

@@ -293,9 +293,6 @@ static void read_request(struct jsl_http__conn *c)
 		deliver_piece(c);
 	if (req->upload.is_stream && !c->closing)
 		jsl_http__upload_pump(req);
-	/* Many clients read an early response only after they have sent their body. */
-	if (is_in(c, JSL_HTTP__WRITING) && req->ends_early)
-		jsl_http__clear(c->in);
 }
 
 /* ---- the answer ---- */
