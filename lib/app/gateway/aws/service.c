@@ -75,6 +75,7 @@ static const struct error {
 	{401, 403, "UnrecognizedClientException"},
 	{403, 403, "AccessDeniedException"},
 	{404, 404, "ResourceNotFoundException"},
+	{408, 408, "RequestTimeoutException"},
 	{413, 413, "RequestTooLargeException"},
 	{415, 415, "UnsupportedMediaTypeException"},
 	{417, 400, "InvalidParameterValueException"},
