@@ -31,6 +31,9 @@ class Intended(NamedTuple):
 
 
 INTENDED = [
+    Intended("chunked requests and streamed responses keep their connection",
+             r"GET /backup|Transfer-Encoding: chunked|Accept: text/event-stream",
+             r"Connection: close\n|Keep-Alive: timeout=30\n|\((closed|open)\)", r"\(open\)"),
     Intended("an API key may be submit-only", "",
              r',"submit_only":false|(?<= hosting) submit_only'),
     Intended("functions and API keys have domains", "", r',"domains":\[\]| domains'),
