@@ -52,6 +52,7 @@ isolation_tests = \
 	tests/integration/jars/hostile.sh \
 	tests/integration/outside/stranger.py \
 	tests/integration/servers/applications.py \
+	tests/integration/streams/stream_calls.py \
 	tests/integration/servers/hostile.sh \
 	tests/integration/services/service_streams.py \
 	tests/io/test_runner_hostile_handlers
@@ -66,6 +67,8 @@ system_tests = \
 	tests/integration/api/profiles_mixed.py \
 	tests/integration/servers/rolling_restart.py \
 	tests/integration/services/service_failover.py \
+	tests/integration/streams/stream_faults.py \
+	tests/integration/streams/stream_mixed.py \
 	tests/integration/api/same_answers.py \
 	tests/integration/page/functions.sh \
 	tests/integration/page/student.sh

@@ -80,4 +80,5 @@ include $(srcdir)/tests/integration/outside/Makefile.inc
 include $(srcdir)/tests/integration/page/Makefile.inc
 include $(srcdir)/tests/integration/servers/Makefile.inc
 include $(srcdir)/tests/integration/services/Makefile.inc
+include $(srcdir)/tests/integration/streams/Makefile.inc
 include $(srcdir)/tests/integration/store/Makefile.inc

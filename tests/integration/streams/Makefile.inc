@@ -1,0 +1,4 @@
+# W21: streamed calls and WebSockets through a whole cluster.
+long_tests += %D%/stream_calls.py %D%/stream_faults.py %D%/stream_mixed.py
+EXTRA_DIST += %D%/stream_calls.py %D%/stream_faults.py %D%/stream_mixed.py \
+	%D%/streaming_function.py
