@@ -59,6 +59,8 @@ long_tests += %D%/deploy_mixed.sh %D%/same_answers.py
 # This one opens thousands of connections, and needs 1 GB of memory.
 long_tests += %D%/neighbours.py
 EXTRA_DIST += %D%/neighbours.py
+long_tests += %D%/many_websockets.py
+EXTRA_DIST += %D%/many_websockets.py
 # These install packages from npm, so they need the network.
 long_tests += %D%/generated_client.sh %D%/openapi_valid.sh %D%/piston_clients.sh
 long_tests += %D%/aws_clients.sh
