@@ -12,7 +12,7 @@ from pathlib import Path
 
 FILES_MAX = 4
 # In each of these folders, the files are parts of one object. Their cycles must not grow.
-LARGER_MODULES = {"lib/cluster": 13, "lib/app/http": 8, "lib/node": 6}
+LARGER_MODULES = {"lib/cluster": 13, "lib/node": 6}
 
 # For each source file: the files that it refers to, and the symbols that it uses there.
 Graph = dict[Path, dict[Path, set[str]]]

@@ -24,4 +24,5 @@ noinst_LTLIBRARIES += %D%/libjsl-http.la
 	%D%/server.c \
 	%D%/service.c %D%/service.h \
 	%D%/service_io.c \
-	%D%/transport.c
+	%D%/transport.c \
+	%D%/wake.c

@@ -12,6 +12,7 @@
 
 #include "app/http/http_int.h"
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "base/util.h"
 
 static bool is_complete(const struct jsl_http_req *req)
@@ -41,6 +42,15 @@ void jsl_http__refuse_body(struct jsl_http_req *req, int status)
 }
 
 /* ---- framing ---- */
+
+/* Each byte earns time, but a client cannot save more than request_ms. */
+static void extend_timeout(struct jsl_http__conn *c, size_t bytes)
+{
+	if (c->running == JSL_HTTP__REQUEST_TIMER)
+		c->due_us =
+			jsl_min(c->due_us + (uint64_t)bytes * 1000000 / JSL_HTTP_RATE_MIN,
+				jsl_now_us() + c->http->request_us);
+}
 
 static void put_content(struct jsl_http_req *req, struct jsl_http__str content)
 {
@@ -73,7 +83,7 @@ static size_t parse(struct jsl_http_req *req, struct jsl_http__str in, size_t *r
 		rest = (struct jsl_http__str){rest.p + n, rest.len - (size_t)n};
 	}
 	req->body_status = -n;
-	jsl_http__conn_progress(req->conn, before - *room);
+	extend_timeout(req->conn, before - *room);
 	return in.len - rest.len;
 }
 

@@ -180,23 +180,23 @@ void jsl_http__try_detach(struct jsl_http_req *req)
 	jsl_charge_release(&req->conn->call);
 }
 
-bool jsl_http__detach_or_refuse(struct jsl_http_req *req)
+bool jsl_http__detach(struct jsl_http_req *req, struct jsl_http_shortage *ret_shortage)
 {
-	struct jsl_http_shortage s = {.status = 429,
-				      .bound = bounds[JSL_RESOURCE_STREAMS].name};
+	struct jsl_http_shortage *s = ret_shortage;
 
 	jsl_http__try_detach(req);
 	if (is_detached(req))
 		return true;
-	if (!jsl_http__take_or_refuse(req, JSL_RESOURCE_STREAMS, 1))
+	if (!jsl_http_may_take(req, JSL_RESOURCE_STREAMS, 1, s))
 		return false;
 	report(req->conn->http, jsl_http_account(req), JSL_RESOURCE_STREAMS);
-	snprintf(s.detail, sizeof(s.detail),
+	*s = (struct jsl_http_shortage){.status = 429,
+					.bound = bounds[JSL_RESOURCE_STREAMS].name};
+	snprintf(s->detail, sizeof(s->detail),
 		 "the %s may have %" PRIu32 " open streams at this gateway: close some, "
 		 "or raise the key's field streams",
 		 req->is_stranger ? "key of the function's owner" : "key",
 		 req->streaming.streams_max);
-	jsl_http__refuse_shortage(req, &s);
 	return false;
 }
 

@@ -64,16 +64,6 @@ static struct jsl_http__conn *victim(struct jsl_http *h, enum jsl_resource place
 
 /* ---- the request ---- */
 
-struct jsl_http__str jsl_http__input(struct jsl_http__conn *c)
-{
-	size_t len = evbuffer_get_length(c->in);
-	const char *data = len > 0 ? (const char *)evbuffer_pullup(c->in, -1) : "";
-
-	c->closing |= data == NULL;
-	return data != NULL ? (struct jsl_http__str){data, len}
-			    : (struct jsl_http__str){"", 0};
-}
-
 static void call_handler(struct jsl_http__conn *c)
 {
 	const struct jsl_http_route *route = c->req.match.route;
@@ -302,20 +292,6 @@ static bool pumps(const struct jsl_http__conn *c)
 	return is_in(c, JSL_HTTP__HANDLING) && c->req.pump.on_end != NULL;
 }
 
-bool jsl_http__conn_flush(struct jsl_http__conn *c)
-{
-	size_t before = evbuffer_get_length(c->out);
-
-	if (!c->closing && jsl_http__send(c) < 0)
-		c->closing = true;
-	if (evbuffer_get_length(c->out) == before)
-		return false;
-	/* Progress restarts the writer's timeout. */
-	if (event_pending(c->writer, EV_WRITE, NULL))
-		event_add(c->writer, &c->http->request_tv);
-	return true;
-}
-
 static void reset(struct jsl_http__conn *c)
 {
 	release_request(c);
@@ -372,7 +348,7 @@ static bool write_answer(struct jsl_http__conn *c)
 	if (pumps(c))
 		jsl_http__pump(req);
 	else
-		jsl_http__conn_flush(c);
+		jsl_http__flush(c);
 	if (evbuffer_get_length(c->out) > 0)
 		return false;
 	c->unsent = 0;
@@ -409,7 +385,7 @@ static void check_client(struct jsl_http__conn *c)
 		req->checks++;
 		if (pumps(c))
 			jsl_http__conn_wake(c); /* the pump must see the output drain */
-		jsl_http__conn_flush(c);
+		jsl_http__flush(c);
 	}
 	/* Two FINs are a hangup too, but the tunnel has yet to pass on the last bytes. */
 	c->closing |= (jsl_http__hangups(c) &
@@ -498,15 +474,6 @@ static int set_timer(struct jsl_http__conn *c, enum jsl_http__timer timer)
 	return c->armed_us != 0 && c->armed_us <= c->due_us ? 0 : arm(c, now_us);
 }
 
-/* Each byte earns time, but a client cannot save more than request_ms. */
-void jsl_http__conn_progress(struct jsl_http__conn *c, size_t bytes)
-{
-	if (c->running == JSL_HTTP__REQUEST_TIMER)
-		c->due_us =
-			jsl_min(c->due_us + (uint64_t)bytes * 1000000 / JSL_HTTP_RATE_MIN,
-				jsl_now_us() + c->http->request_us);
-}
-
 static int set_event(struct event *ev, bool wanted, const struct timeval *timeout)
 {
 	if (wanted == (event_pending(ev, EV_READ | EV_WRITE, NULL) != 0))
@@ -544,19 +511,6 @@ static void serve(struct jsl_http__conn *c)
 	c->closing |= c->dismissed && c->phase != JSL_HTTP__LINGERING;
 	if (c->closing || set_events(c) < 0)
 		jsl_http__conn_free(c);
-}
-
-void jsl_http__conn_wake(struct jsl_http__conn *c)
-{
-	if (c->serving)
-		c->woken = true;
-	else
-		event_active(c->wake, EV_TIMEOUT, 0);
-}
-
-void jsl_http__on_stream(void *arg)
-{
-	jsl_http__conn_wake(arg);
 }
 
 /* A stream reads little more than it has room for. Returns the bytes that it has taken.
@@ -600,7 +554,7 @@ static void receive(struct jsl_http__conn *c)
  * long. So a stream tries to write before it gives up. */
 static void time_out_socket(struct jsl_http__conn *c)
 {
-	if (c->req.pump.on_end == NULL || !jsl_http__conn_flush(c))
+	if (c->req.pump.on_end == NULL || !jsl_http__flush(c))
 		c->closing = true;
 }
 
@@ -786,14 +740,6 @@ void jsl_http__conn_free(struct jsl_http__conn *c)
 	explicit_bzero(&c->last_key, sizeof(c->last_key));
 	free(c);
 	jsl_http__check_drain(h);
-}
-
-bool jsl_http__conn_is_busy(const struct jsl_http__conn *c)
-{
-	if (c->service != NULL)
-		return true; /* a request may be on its way */
-	return c->phase >= JSL_HTTP__READING_BODY && c->phase <= JSL_HTTP__WRITING &&
-	       (!c->req.streams || c->req.awaited);
 }
 
 void jsl_http_dismiss(struct jsl_http *h, const struct jsl_account *account)

@@ -7,6 +7,7 @@
  *
  *	server.c    the options and the listener
  *	conn.c      a connection: head, body, answer, reset
+ *	wake.c      work that the loop does later for it
  *	transport.c its bytes, plain or through TLS
  *	service.c, service_io.c   a connection that has two streams instead of a socket
  *	parser.c    the syntax of a request
@@ -268,11 +269,6 @@ static inline bool jsl_http__is_tunnel(const struct jsl_http_req *req)
 	return req->status == 101;
 }
 
-/* ---- server.c ---- */
-
-/** End the drain if no connection is busy. */
-void jsl_http__check_drain(struct jsl_http *h);
-
 /* ---- conn.c ---- */
 
 /** Serve the socket @fd, which is closed on error. Returns 0 or -ENOMEM. */
@@ -286,23 +282,16 @@ struct jsl_http__conn *jsl_http__conn_new_service(struct jsl_http *h,
 /** Close the connection. A request that its handler still has is reported as gone. */
 void jsl_http__conn_free(struct jsl_http__conn *c);
 
+/* ---- wake.c ---- */
+
+/** End the drain if no connection is busy. */
+void jsl_http__check_drain(struct jsl_http *h);
+
 /** Make the loop serve the connection, because its handler has given it work. */
 void jsl_http__conn_wake(struct jsl_http__conn *c);
 
-/** True if the connection has a request for which a drain waits. */
-bool jsl_http__conn_is_busy(const struct jsl_http__conn *c);
-
 /** The callback of both streams: it wakes the connection @arg. */
 void jsl_http__on_stream(void *arg);
-
-/** The input as one string. It is empty if memory is short. */
-struct jsl_http__str jsl_http__input(struct jsl_http__conn *c);
-
-/** Give the client more time for its body, because @bytes of content have arrived. */
-void jsl_http__conn_progress(struct jsl_http__conn *c, size_t bytes);
-
-/** Write as much of the output as the socket takes. Returns true if it took any. */
-bool jsl_http__conn_flush(struct jsl_http__conn *c);
 
 /* ---- body.c ---- */
 
@@ -353,8 +342,11 @@ void jsl_http__transport_deinit(struct jsl_http__conn *c, bool orderly);
 /** Returns the number of bytes read; 0 at the end; -EAGAIN; another -errno. */
 ssize_t jsl_http__receive(struct jsl_http__conn *c, char *buf, size_t size);
 
-/** Move some of c->out into the socket, if that has room. Returns 0 or -errno. */
-int jsl_http__send(struct jsl_http__conn *c);
+/** The input as one string. It is empty if memory is short. */
+struct jsl_http__str jsl_http__input(struct jsl_http__conn *c);
+
+/** Write as much of the output as the socket takes. Returns true if it took any. */
+bool jsl_http__flush(struct jsl_http__conn *c);
 
 /** End the sending side in good order. The client may continue to send. */
 void jsl_http__shutdown(struct jsl_http__conn *c);
@@ -370,7 +362,7 @@ void jsl_http__close(struct jsl_http__conn *c);
 
 /* ---- service_io.c ---- */
 
-/** As jsl_http__receive() and jsl_http__send(). */
+/** As jsl_http__receive(). Sending moves some of c->out, and returns 0 or -errno. */
 ssize_t jsl_http__service_receive(struct jsl_http__service *s, char *buf, size_t size);
 int jsl_http__service_send(struct jsl_http__service *s, struct evbuffer *out);
 
@@ -421,8 +413,8 @@ bool jsl_http__may_call(struct jsl_http_req *req, uint32_t calls_max,
 /** Count a call as one of STREAMS from now on, if its pass and the limits allow that. */
 void jsl_http__try_detach(struct jsl_http_req *req);
 
-/** The same for a call that must be counted so. Returns false after a refusal. */
-bool jsl_http__detach_or_refuse(struct jsl_http_req *req);
+/** The same for a call that must be counted so. Returns as jsl_http_may_take(). */
+bool jsl_http__detach(struct jsl_http_req *req, struct jsl_http_shortage *ret_shortage);
 
 /** A piece of @len bytes has passed through @w. This may change its size. */
 void jsl_http__window_advance(struct jsl_http_req *req, struct jsl_http__window *w,
@@ -449,6 +441,9 @@ void jsl_http__refuse_shortage(struct jsl_http_req *req, struct jsl_http_shortag
 /** As jsl_http_may_take(), but this also makes the refusal. */
 bool jsl_http__take_or_refuse(struct jsl_http_req *req, enum jsl_resource resource,
 			      uint64_t amount);
+
+/** Likewise for jsl_http__detach(). */
+bool jsl_http__detach_or_refuse(struct jsl_http_req *req);
 
 /* ---- cors.c and range.c ---- */
 

@@ -67,7 +67,7 @@ void jsl_http__pump_close(struct jsl_http_req *req)
 /* The client still gets the earlier bytes, as far as the socket takes them now. */
 static void fail(struct jsl_http_req *req, enum jsl_http_end end)
 {
-	jsl_http__conn_flush(req->conn);
+	jsl_http__flush(req->conn);
 	req->pump.end = end;
 	req->conn->closing = true;
 }
@@ -122,7 +122,7 @@ static bool make_room(struct jsl_http_req *req)
 	if (p->lent == 0 &&
 	    evbuffer_get_length(out) < jsl_min(p->window.size, BATCH_BYTES))
 		return true;
-	jsl_http__conn_flush(req->conn);
+	jsl_http__flush(req->conn);
 	if (evbuffer_get_length(out) > 0)
 		return false;
 	consume(req, p->lent);
@@ -140,7 +140,7 @@ static void move_pieces(struct jsl_http_req *req)
 		int r = jsl_stream_peek(p->stream, &piece);
 
 		if (r < 0) {
-			jsl_http__conn_flush(req->conn);
+			jsl_http__flush(req->conn);
 			break;
 		}
 		if (r == 0)
@@ -163,11 +163,11 @@ void jsl_http__pump(struct jsl_http_req *req)
 	if (!jsl_http__is_tunnel(req) || req->upload.writer == NULL) {
 		jsl_http_stream_end(req);
 		p->on_end(req->arg, JSL_HTTP_END_COMPLETE);
-		jsl_http__conn_flush(c);
+		jsl_http__flush(c);
 		return;
 	}
 	/* Only this direction of the tunnel has ended. */
-	jsl_http__conn_flush(c);
+	jsl_http__flush(c);
 	if (!p->sent_fin && evbuffer_get_length(c->out) == 0) {
 		p->sent_fin = true;
 		req->silent_checks = 0;

@@ -251,3 +251,13 @@ bool jsl_http__take_or_refuse(struct jsl_http_req *req, enum jsl_resource resour
 	jsl_http__refuse_shortage(req, &shortage);
 	return false;
 }
+
+bool jsl_http__detach_or_refuse(struct jsl_http_req *req)
+{
+	struct jsl_http_shortage shortage;
+
+	if (jsl_http__detach(req, &shortage))
+		return true;
+	jsl_http__refuse_shortage(req, &shortage);
+	return false;
+}

@@ -115,17 +115,6 @@ static void on_idle(evutil_socket_t fd, short what, void *arg)
 		drained(h->drained_arg);
 }
 
-void jsl_http__check_drain(struct jsl_http *h)
-{
-	if (!h->draining || h->drained == NULL)
-		return;
-	jsl_list_foreach (it, &h->conns)
-		if (jsl_http__conn_is_busy(
-			    jsl_container_of(it, struct jsl_http__conn, node)))
-			return;
-	event_active(h->idle, EV_TIMEOUT, 0);
-}
-
 /* This repeats, because a call that is still open may begin a stream later. */
 static void on_deadline(evutil_socket_t fd, short what, void *arg)
 {

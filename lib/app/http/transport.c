@@ -187,6 +187,16 @@ ssize_t jsl_http__receive(struct jsl_http__conn *c, char *buf, size_t size)
 	}
 }
 
+struct jsl_http__str jsl_http__input(struct jsl_http__conn *c)
+{
+	size_t len = evbuffer_get_length(c->in);
+	const char *data = len > 0 ? (const char *)evbuffer_pullup(c->in, -1) : "";
+
+	c->closing |= data == NULL;
+	return data != NULL ? (struct jsl_http__str){data, len}
+			    : (struct jsl_http__str){"", 0};
+}
+
 static int send_plain(struct jsl_http__conn *c)
 {
 	struct iovec vectors[VECTORS_MAX];
@@ -218,7 +228,7 @@ static int send_records(struct jsl_http__conn *c)
 	return 0;
 }
 
-int jsl_http__send(struct jsl_http__conn *c)
+static int send_some(struct jsl_http__conn *c)
 {
 	int r;
 
@@ -228,6 +238,20 @@ int jsl_http__send(struct jsl_http__conn *c)
 		return jsl_http__service_send(c->service, c->out);
 	r = c->ssl == NULL ? send_plain(c) : send_records(c);
 	return r == -EAGAIN ? 0 : r;
+}
+
+bool jsl_http__flush(struct jsl_http__conn *c)
+{
+	size_t before = evbuffer_get_length(c->out);
+
+	if (!c->closing && send_some(c) < 0)
+		c->closing = true;
+	if (evbuffer_get_length(c->out) == before)
+		return false;
+	/* Progress restarts the writer's timeout. */
+	if (event_pending(c->writer, EV_WRITE, NULL))
+		event_add(c->writer, &c->http->request_tv);
+	return true;
 }
 
 static void send_close_notify(struct jsl_http__conn *c)
