@@ -12,7 +12,8 @@ dist_docguides_DATA = \
 	%D%/guides/jobs.md \
 	%D%/guides/lambda.md \
 	%D%/guides/releases.md \
-	%D%/guides/secrets.md
+	%D%/guides/secrets.md \
+	%D%/guides/streams.md
 
 docoperationsdir = $(docdir)/operations
 dist_docoperations_DATA = \

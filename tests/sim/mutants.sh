@@ -559,7 +559,7 @@ G3 G6 G8 Q10 S21 W18|they define events, metadata and reports, and guard nothing
 Q1 Q5 Q12 Q16 L15 L19 L20 S10 S36|they are whole mechanisms, not conditions that a switch could remove
 Q8 L34 L39|they are refusals, which their tests provoke directly
 L17|it has several bounds, whose sum the simulator of the journal checks after each step (J5)
-G7 S35 W4 W6 W7 W12 W13 W17 F5 F6 F7|they concern sockets, files and sandboxes, which no simulator has
+G7 S35 W4 W6 W7 W12 W13 W17 W21 F5 F6 F7|they concern sockets, files and sandboxes, which no simulator has
 EXPLANATIONS
 }
 

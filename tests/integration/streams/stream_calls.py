@@ -20,7 +20,7 @@ DOWNLOAD = f"/download?bytes={len(LARGE)}"
 TIMEOUT_S = 4  # request-ms, and the short time limits of functions
 
 cluster = Cluster(token="token-of-the-test", settings=f"""
-    gateway-limits {{ request-ms = {TIMEOUT_S}000 }} functions {{ stream-drain-ms = 3000 }}""")
+    gateway-limits {{ request-ms = {TIMEOUT_S}000 }} functions {{ stream-drain-ms = 5000 }}""")
 cluster.gateway.settings = 'functions-domain = "fn.test"'
 api = cluster.start().gateway.client
 api.timeout_s = WAIT_S
@@ -200,11 +200,17 @@ class Limits(unittest.TestCase):
             problem = guest.expect(403, "PATCH", "/functions/guest", {field: 100})
             self.assertIn(f"{field} needs the field hosting", problem["detail"])
 
+    def test_a_server_that_becomes_a_handler_loses_max_streams(self) -> None:
+        Function(api, "changed", SERVER, max_streams=5, stream=True)
+        api.ok("PATCH", "/functions/changed", {"handler": "Streamer"})
+        request = api.ok("GET", "/functions/changed").json["request"]
+        self.assertEqual((request["stream"], request.get("max_streams")), (True, None))
+
     def test_fields_that_cannot_work_are_refused(self) -> None:
-        program = {"source": "class A { public static void main(String[] a) {} }"}
+        program = {"source": "class A { public static void main(String[] a) {} }", "stream": True}
         for remedy, fields in (("functions.max-body-mb", {**HANDLER, "max_body_mb": 10241}),
                                ("--concurrency", {**HANDLER, "max_streams": 5}),
-                               ("stream: only a handler", {**program, "stream": True})):
+                               ("stream: only a handler", program)):
             self.assertIn(remedy, api.expect(400, "PUT", "/functions/refused", fields)["detail"])
 
     def test_streams_of_a_server_have_their_own_limits(self) -> None:

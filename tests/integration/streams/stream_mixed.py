@@ -21,8 +21,8 @@ new, old = cluster.gateway.client, old_gateway.client
 
 
 def check_refusal(path: str, field: str, body: dict[str, object]) -> None:
-    problem = wait_for("a leader", lambda: new.send("PUT", path, body).json,
-                       lambda problem: problem.get("code") != "no_leader")
+    problem = wait_for("a leader", lambda: new.send("PUT", path, body),
+                       lambda response: "no_leader" not in response.text).json
     same(f"the refusal of {field}", "upgrading", problem.get("code"))
     expect(field in problem["detail"], f"{field} is not named: {problem}")
 

@@ -74,11 +74,12 @@ bool jsl_hash_idempotency_key(EVP_MD_CTX *ctx, const Store__ApiKey *client,
 	return d.ok && EVP_DigestFinal_ex(ctx, ret_hash->bytes, NULL);
 }
 
-bool jsl_hash_call(EVP_MD_CTX *ctx, const Store__ApiKey *client, struct jsl_key function,
+bool jsl_hash_call(EVP_MD_CTX *ctx, uint64_t client, struct jsl_key function,
 		   const char *const *texts, struct jsl_cache_key *ret_hash)
 {
-	struct digest d = begin(ctx, "streamed call", client);
+	struct digest d = begin(ctx, "streamed call", NULL);
 
+	add(&d, &client, sizeof(client));
 	add(&d, &function, sizeof(function));
 	for (; *texts != NULL; texts++)
 		add(&d, *texts, strlen(*texts));

@@ -21,7 +21,7 @@ bool jsl_hash_idempotency_key(EVP_MD_CTX *ctx, const Store__ApiKey *client,
 			      const char *value, struct jsl_cache_key *ret_hash);
 
 /** The hash of a call of @function, which the @texts up to a NULL identify. */
-bool jsl_hash_call(EVP_MD_CTX *ctx, const Store__ApiKey *client, struct jsl_key function,
+bool jsl_hash_call(EVP_MD_CTX *ctx, uint64_t client, struct jsl_key function,
 		   const char *const *texts, struct jsl_cache_key *ret_hash);
 
 #endif

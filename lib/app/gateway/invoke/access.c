@@ -292,6 +292,16 @@ void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_re
 
 /* ---- gates ---- */
 
+/* What raises the limit of a request body. */
+static const char *body_setting(const struct jsl_gateway *g, const Store__Endpoint *e)
+{
+	if (e->max_body_mb >= g->max_body_mb)
+		return "functions.max-body-mb in jsl.conf";
+	if (e->max_body_mb > 0)
+		return "the function's --max-body-mb";
+	return "body-kb in gateway-limits or the function's --max-body-mb";
+}
+
 /* W21. The operator may have lowered the maximum since the deployment. */
 static struct jsl_http_pass pass_with_streams(const struct jsl_gateway *g,
 					      const struct jsl_access *a)
@@ -303,9 +313,7 @@ static struct jsl_http_pass pass_with_streams(const struct jsl_gateway *g,
 		return pass;
 	pass.streaming = (struct jsl_http_streaming){
 		.body_max = (uint64_t)jsl_min(e->max_body_mb, g->max_body_mb) << 20,
-		.body_setting = e->max_body_mb < g->max_body_mb
-					? "the function's max_body_mb (--max-body-mb)"
-					: "functions.max-body-mb in jsl.conf",
+		.body_setting = body_setting(g, e),
 		.is_eager = e->stream,
 		.websocket = e->server,
 		.detaches = e->server,

@@ -25,6 +25,7 @@ struct jsl_call_context {
 	bool has_marker;		 /* for its Idempotency-Key */
 	bool failed;			 /* it counts as an error, whatever its status */
 	uint64_t number, version, owner; /* of the endpoint */
+	uint64_t client;		 /* to whom the Idempotency-Key belongs */
 	uint64_t began_us;		 /* 0: the call is not counted */
 	struct jsl_key counts;
 	struct jsl_invocation *invocation;

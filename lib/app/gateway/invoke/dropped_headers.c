@@ -13,7 +13,6 @@
 #include "app/gateway/invoke/dropped_headers.h"
 #include "base/cleanup.h"
 #include "base/format.h"
-#include "functions.pb-c.h"
 
 #define NAME_BYTES	63 /* of a header, which are compared and shown */
 #define NOTE_TIMEOUT_MS 10000

@@ -179,6 +179,14 @@ static void split_path(const struct jsl_http_req *req, char ret_prefix[PREFIX_MA
 		strcpy(stpcpy(end, "?"), jsl_http_query(req));
 }
 
+/* The administrators count as one client, and so do all anonymous callers. */
+static uint64_t client_of(const struct jsl_access *a)
+{
+	if (a->key != NULL)
+		return a->key->number;
+	return a->pass.is_stranger ? UINT64_MAX : 0;
+}
+
 static void start_call(struct jsl_exchange *x, const Store__Endpoint *e,
 		       struct jsl_call *call)
 {
@@ -221,6 +229,7 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 	split_path(x->req, prefix, target);
 	call.headers.len = jsl_headers_in(x->req, &in, pairs);
 	jsl_call_of(x)->is_owner = a->is_owner;
+	jsl_call_of(x)->client = client_of(a);
 	start_call(x, a->endpoint, &call);
 }
 

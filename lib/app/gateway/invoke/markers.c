@@ -4,27 +4,20 @@
 #include "config.h"
 
 #include "app/gateway/cache/hash.h"
-#include "app/gateway/core/auth.h"
 #include "app/gateway/invoke/call.h"
 #include "app/gateway/invoke/markers.h"
-#include "app/http/call.h"
 
 /* Returns false if the request has no Idempotency-Key. */
 static bool identify(const struct jsl_exchange *x, struct jsl_cache_key *ret_hash)
 {
-	static const Store__ApiKey strangers = STORE__API_KEY__INIT;
+	const struct jsl_call_context *c = jsl_call_of(x);
 	const struct jsl_http_req *req = x->req;
 	const char *key = jsl_http_header(req, "Idempotency-Key");
-	const Store__ApiKey *client;
+	const char *texts[] = {key, jsl_http_method_name(req), jsl_http_suffix(req),
+			       jsl_http_query(req), NULL};
 
-	if (key == NULL || key[0] == '\0')
-		return false;
-	client = jsl_http_is_stranger(req) ? &strangers : jsl_auth_key(x->gateway, req);
-	return jsl_hash_call(x->gateway->hash, client, jsl_call_of(x)->counts,
-			     (const char *[]){key, jsl_http_method_name(req),
-					      jsl_http_suffix(req), jsl_http_query(req),
-					      NULL},
-			     ret_hash);
+	return key != NULL && key[0] != '\0' &&
+	       jsl_hash_call(x->gateway->hash, c->client, c->counts, texts, ret_hash);
 }
 
 bool jsl_marker_check(struct jsl_exchange *x)
