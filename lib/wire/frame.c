@@ -360,7 +360,11 @@ static int encode_request(const struct jsl_request_message *m,
 	request.flow = m->flow;
 	pb.body_case = JSL__PB__LINK__BODY_REQUEST;
 	pb.request = &request;
-	return pack_head(&pb, ret_head);
+	/* A few numbers always fit, and measuring them costs as much as packing them. */
+	ret_head->heap = NULL;
+	ret_head->data = ret_head->small;
+	ret_head->len = jsl__pb__link__pack(&pb, ret_head->small);
+	return 0;
 }
 
 static int encode_op(const struct jsl_op *m, struct jsl_wire_head *ret_head)
