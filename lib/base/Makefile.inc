@@ -10,6 +10,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/err.c \
 	%D%/excerpt.c %D%/excerpt.h \
 	%D%/format.c %D%/format.h \
+	%D%/heap.h \
 	%D%/job_names.c \
 	%D%/jvm_options.c %D%/jvm_options.h \
 	%D%/layout.c \

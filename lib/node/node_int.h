@@ -187,6 +187,7 @@ struct jsl_node_requests {
 	void (*on_request)(void *arg, const struct jsl_node_request *request);
 	void (*on_cancelled)(void *arg, uint64_t id);
 	void *arg;
+	bool had_streams;
 	bool left; /* the node has left; callbacks.left waits for the replies */
 };
 

@@ -10,6 +10,7 @@
 #include <event2/event.h>
 
 #include "base/clock.h"
+#include "base/heap.h"
 #include "base/util.h"
 #include "cluster/meta.h"
 #include "io/random.h"
@@ -173,6 +174,9 @@ static void run_streams(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
+	if (!n->requests.had_streams)
+		jsl_heap_keep_mapped(4 * (size_t)JSL_STREAM_WINDOW_MAX);
+	n->requests.had_streams = true;
 	jsl_requests_run_streams(n->requests.core, jsl_now_us());
 	finish_event(n, false);
 }

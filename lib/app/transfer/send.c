@@ -19,6 +19,7 @@
 #include "app/transfer/send.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/heap.h"
 #include "base/util.h"
 
 #define PART_TIMEOUT_MS 120000 /* it ends an upload whose majority hangs on its disks */
@@ -298,18 +299,6 @@ static void open_links(struct jsl_send *s, const uint64_t *voters)
 	}
 }
 
-/*
- * glibc returns the top of its heap to the kernel above twice the largest block that it
- * has unmapped (mallopt(3)). With only parts, each window would fault all its pages
- * again. mallopt() itself would stop that threshold from growing for other work.
- */
-static void keep_windows_mapped(void)
-{
-	void *volatile block = malloc(2 * JSL_SEND_BYTES_MAX);
-
-	free(block);
-}
-
 struct jsl_send *jsl_send_new(const struct jsl_send_opts *opts)
 {
 	struct jsl_send *s = calloc(1, sizeof(*s));
@@ -324,7 +313,7 @@ struct jsl_send *jsl_send_new(const struct jsl_send_opts *opts)
 	}
 	s->opts = *opts;
 	if (++*opts->n_sends == 1)
-		keep_windows_mapped();
+		jsl_heap_keep_mapped(2 * JSL_SEND_BYTES_MAX);
 	s->end = (struct jsl_send_end){.kind = JSL_TRANSFER_OK, .why = s->why};
 	strcpy(s->why, net->self == 0 ? "this gateway knows no voter yet"
 				      : "the worker knows no voter yet");
