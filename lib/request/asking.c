@@ -36,7 +36,7 @@ int jsl_requests_ask(struct jsl_requests *r, uint64_t now_us, struct jsl_queue_n
 	if (l == NULL)
 		err = open_link(r, to, &l);
 	else if (stream != NULL && jsl_requests__is_old(l))
-		err = -EOPNOTSUPP;
+		return -EOPNOTSUPP;
 	if (err == 0)
 		err = jsl_requests__call_new(r, l, 0, jsl_blob_len(data), stream != NULL,
 					     &c);
