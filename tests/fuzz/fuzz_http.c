@@ -61,6 +61,18 @@ static void add_header(void *arg, const char *name, const char *value)
 	add_text(value);
 }
 
+static void add_original(const struct jsl_http_req *req)
+{
+	struct jsl_http_original o;
+
+	jsl_http_original(req, &o);
+	MUST(o.ip[0] != '\0' && o.ip[strspn(o.ip, "0123456789abcdef.:")] == '\0');
+	MUST(o.prefix.len <= JSL_HTTP_PREFIX_MAX);
+	add_text(o.ip);
+	add(o.host.data, o.host.len);
+	add(o.prefix.data, o.prefix.len);
+}
+
 static void drop_upload(void)
 {
 	if (open_request.upload != NULL)
@@ -91,6 +103,7 @@ static void begin(struct jsl_http_req *req)
 	add_text(jsl_http_query(req));
 	add(segment, strlen(segment));
 	jsl_http_headers(req, add_header, NULL);
+	add_original(req);
 }
 
 static void reply(void)
@@ -276,6 +289,7 @@ static void start(void)
 		{.method = JSL_HTTP_ANY, .path = "/stream", .fn = on_stream},
 		{.method = JSL_HTTP_ANY, .path = "/call", .fn = on_call, .gate = gate},
 	};
+	static char *const proxies[] = {(char *)"::/127"};
 	struct jsl_http_opts opts = JSL_HTTP_OPTS_INIT;
 	char errmsg[256];
 
@@ -284,6 +298,8 @@ static void start(void)
 	opts.n_routes = JSL_COUNT(routes);
 	opts.origins = origins;
 	opts.n_origins = JSL_COUNT(origins);
+	opts.proxies = proxies;
+	opts.n_proxies = JSL_COUNT(proxies);
 	opts.body_max = 2 * FILL_BYTES;
 	opts.request_ms = 3600000;
 	MUST(base != NULL && jsl_addr_parse(&opts.addr, "127.0.0.1:0") == 0);
@@ -343,7 +359,7 @@ static char *converse(const char *data, size_t len, size_t piece_max)
 	MUST(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0, fds) ==
 	     0);
 	MUST(received != NULL &&
-	     jsl_http__conn_new(http, fds[1], (struct jsl_addr){0}) == 0);
+	     jsl_http__conn_new(http, fds[1], (struct jsl_addr){.port = 1}) == 0);
 	for (size_t at = 0; at < len;) {
 		size_t n = piece_max > 0 ? 1 + (size_t)rand_r(&seed) % piece_max : len;
 		ssize_t sent;

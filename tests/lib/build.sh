@@ -78,16 +78,15 @@ install_extra() {
 # unpack_proxies: puts Debian's Caddy and nginx on the PATH, for tests/lib/fixture/proxies.py.
 # Installing either package would start a web server on port 80, so they are only unpacked.
 unpack_proxies() {
-	local name
 	PATH=$PATH:$PWD/build/proxies/usr/bin:$PWD/build/proxies/usr/sbin
 	command -v apt-get >/dev/null || return 0
 	mkdir -p build/proxies
-	for name in caddy nginx; do
-		[ -x "/usr/sbin/$name" ] || command -v "$name" >/dev/null || (
+	for proxy in caddy nginx; do
+		[ -x "/usr/sbin/$proxy" ] || command -v "$proxy" >/dev/null || (
 			cd build/proxies &&
-				{ apt-get download -q "$name" || { as_root apt-get update -q && apt-get download -q "$name"; }; } &&
-				dpkg-deb -x "$name"_*.deb .
-		) </dev/null || echo "could not unpack $name" >&2
+				{ apt-get download -q "$proxy" || { as_root apt-get update -q && apt-get download -q "$proxy"; }; } &&
+				dpkg-deb -x "$proxy"_*.deb .
+		) </dev/null || echo "could not unpack $proxy" >&2
 	done
 }
 
