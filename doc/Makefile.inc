@@ -13,6 +13,7 @@ dist_docguides_DATA = \
 	%D%/guides/lambda.md \
 	%D%/guides/releases.md \
 	%D%/guides/secrets.md \
+	%D%/guides/services.md \
 	%D%/guides/streams.md
 
 docoperationsdir = $(docdir)/operations

@@ -558,8 +558,9 @@ R7 G4 G5 Q9 Q11 S8 W11|they decide about speed or placement, and no invariant de
 G3 G6 G8 Q10 S21 W18|they define events, metadata and reports, and guard nothing
 Q1 Q5 Q12 Q16 L15 L19 L20 S10 S36|they are whole mechanisms, not conditions that a switch could remove
 Q8 L34 L39|they are refusals, which their tests provoke directly
+S47|it depends on no order of events, and tests/integration/services checks it on a real cluster
 L17|it has several bounds, whose sum the simulator of the journal checks after each step (J5)
-G7 S35 W4 W6 W7 W12 W13 W17 W21 F5 F6 F7|they concern sockets, files and sandboxes, which no simulator has
+G7 S35 W4 W6 W7 W12 W13 W17 W21 W22 F5 F6 F7|they concern sockets, files and sandboxes, which no simulator has
 EXPLANATIONS
 }
 
