@@ -19,7 +19,7 @@ lib/request          | base                                        | pure
 lib/cluster          | base election gossip journal queue          | pure
 lib/wire             | base legacy journal request                 | libc protobuf openssl
 lib/io/writer        | base io                                     | libc
-lib/io               | base journal                                | libc event openssl
+lib/io               | base journal request                        | libc event openssl
 lib/runner/box       | base                                        | libc seccomp
 lib/runner           | base request io runner                      | libc event
 lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
