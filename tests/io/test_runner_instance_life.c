@@ -138,8 +138,12 @@ END_TEST
 
 static void call_until_degraded(struct instance *t, const char *target, const char *why)
 {
-	while (t->degraded[0] == '\0')
-		ck_assert_int_eq(get(t, target).result.status, JSL_STATUS_OK);
+	while (t->degraded[0] == '\0') {
+		struct answer a = get(t, target);
+
+		ck_assert_msg(a.result.status == JSL_STATUS_OK, "%s: %s\n%s", target,
+			      a.message, a.detail);
+	}
 	ck_assert_str_eq(t->degraded, why);
 	expect_body(t, "/", "fine");
 }
