@@ -49,11 +49,8 @@ public class Steps implements HttpHandler {
 				out.write(bytes, at, Math.min(7001, size - at));
 			return true;
 		case "ticks":
-			for (;;) {
-				out.write('.');
-				out.flush();
-				LockSupport.parkNanos(1_000_000);
-			}
+			tick(out);
+			return true;
 		case "echo":
 			for (int b; (b = exchange.getRequestBody().read()) >= 0; out.flush())
 				out.write(b);
@@ -88,6 +85,14 @@ public class Steps implements HttpHandler {
 			break;
 		default:
 			throw new IllegalStateException(step);
+		}
+	}
+
+	private static void tick(OutputStream out) throws IOException {
+		for (;;) {
+			out.write('.');
+			out.flush();
+			LockSupport.parkNanos(1_000_000);
 		}
 	}
 

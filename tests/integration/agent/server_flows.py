@@ -208,12 +208,12 @@ def check_unfinished_uploads(java: Server) -> None:
     same('the rest of its connection', b'2\r\nab\r\n', peer.input.read())
     Peer(java.listener).close()
     call.failure()
-    for headers, kind, fields, want in [
-            ('', f.CANCEL, [], b'2\r\nab\r\n'), ('Content-Length|3|', f.END, [], b'ab'),
-            ('Content-Length|3|', f.DATA, [(f.BODY, b'cGET / HTTP/1.1')], b'ab')]:
+    for headers, kind, data, want in [
+            ('', f.CANCEL, b'', b'2\r\nab\r\n'), ('Content-Length|3|', f.END, b'', b'ab'),
+            ('Content-Length|3|', f.DATA, b'cGET / HTTP/1.1', b'ab')]:
         call, peer = java.open(FOLLOWS, headers)
         call.write(b'ab')
-        call.send(kind, *fields)
+        call.send(kind, *([(f.BODY, data)] if data else []))
         call.failure()
         same(f'what the server gets before the frame {kind}', want, peer.input.read())
 
