@@ -16,7 +16,7 @@ ALIKE = [
     *[('GET', f'/send/{status}/{length}') for status, length in [
         (200, 3), (200, 0), (200, -1), (204, -1), (204, 3), (304, -1), (404, 3), (500, 0)]],
     ('HEAD', '/send/200/-1'), ('HEAD', '/send/200/3'), ('HEAD', '/send/200/0'),
-    ('PATCH', '/request/a%20b/%C3%A4?x=1&y=%2F'), ('DELETE', '/request?'),
+    ('PATCH', '/request/a%20b/%C3%A4?x=1&y=%2F'), ('DELETE', '/request?'), ('GET', '/large'),
     *[('POST', '/' + row) for row in [
         'more', 'early', 'twice', 'read-only', 'crlf', 'headers', 'body', 'unread', 'context',
         'less', 'short', 'streams', 'chain', 'later', 'unclosed', 'silent', 'throws']]]
@@ -26,7 +26,6 @@ DIFFERENT = [
     ('server', '/authenticator', 'UnsupportedOperationException'),
     ('addresses', '/ports', "b'0 0'"),
     ('framing', '/framing', '[[]]'),
-    ('bodies', '/large', 'no answer'),
     ('target', '//a/b', "b'//a/b'")]
 
 
@@ -65,7 +64,7 @@ def compare(server: str) -> Iterator[str]:
     for method, target in ALIKE:
         want, got = both(method, target)
         if got != want:
-            yield f'{method} {target}:\n  the JDK: {want}\n  jsl:     {got}'
+            yield f'{method} {target}:\n  the JDK: {want!s:.2000}\n  jsl:     {got!s:.2000}'
     for row, target, part in DIFFERENT:
         want, got = both('GET', target)
         if f'\n| {row} |' not in Path(MANUAL).read_text(encoding='utf-8'):
