@@ -100,7 +100,8 @@ class Calls(unittest.TestCase):
             got = client.ok("GET", f"{prefix}/",
                             **{f"X-Forwarded-{k}": v for k, v in claims.items()}).headers
             self.assertEqual([got[f"X-Got-X-Forwarded-{name}"] for name in claims],
-                             [VISITOR, "https", client.address, prefix, None, None])
+                             [VISITOR, "https", client.address, prefix,
+                              client.address.partition(":")[2], None])
 
     def test_the_target_arrives_as_it_was_sent(self) -> None:
         for client, prefix in ways_to("shop"):

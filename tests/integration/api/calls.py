@@ -68,6 +68,7 @@ class Calls(Case):
         self.assertRegex(headers.pop("x-forwarded-for"), r"^127(\.\d+){3}$")
         self.assertEqual(headers, {
             "host": LOCKED, "x-forwarded-host": LOCKED, "x-forwarded-proto": "http",
+            "x-forwarded-port": LOCKED.rpartition(":")[2],
             "x-own": "kept",
             "x-forwarded-prefix": "/fn/probe", "jsl-key": "other", "content-length": "3",
             "jsl-request-id": answer.headers["JSL-Request-Id"], "accept-encoding": "identity"})

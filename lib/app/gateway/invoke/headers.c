@@ -200,6 +200,24 @@ static void copy_header(void *arg, const char *name, const char *value)
 		put_pair(arg, name, bytes_of(value));
 }
 
+/* Tomcat ignores the port in X-Forwarded-Host, and would assume the scheme's default. */
+static void put_forwarded_host(struct copying *to, struct jsl_bytes host)
+{
+	const char *text = host.data;
+	size_t digits = 0;
+
+	put_pair(to, "X-Forwarded-Host", host);
+	if (jsl_http_is_from_proxy(to->req) &&
+	    jsl_http_header(to->req, "X-Forwarded-Port") != NULL)
+		return;
+	while (digits < jsl_min(host.len, strlen("65535")) &&
+	       isdigit((unsigned char)text[host.len - digits - 1]))
+		digits++;
+	if (digits > 0 && digits < host.len && text[host.len - digits - 1] == ':')
+		put_pair(to, "X-Forwarded-Port",
+			 (struct jsl_bytes){text + host.len - digits, digits});
+}
+
 static void put_client(struct copying *to, const struct jsl_http_original *original)
 {
 	struct jsl_bytes host = jsl_http_host(to->req);
@@ -208,7 +226,7 @@ static void put_client(struct copying *to, const struct jsl_http_original *origi
 		put_pair(to, "Host", host);
 		if (original->host.data == host.data ||
 		    !has_secret(to->req, original->host))
-			put_pair(to, "X-Forwarded-Host", original->host);
+			put_forwarded_host(to, original->host);
 	}
 	put_pair(to, "X-Forwarded-For", bytes_of(original->ip));
 	put_pair(to, "X-Forwarded-Proto",
