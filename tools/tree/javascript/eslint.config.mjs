@@ -8,5 +8,5 @@ export default [
 	{ rules: { "eqeqeq": "error", "max-lines": ["error", 1000], "max-lines-per-function": ["error", 40] } },
 	{ files: ["**/*.mjs"], languageOptions: { globals: globals.node } },
 	// The tests of the page send functions to the browser.
-	{ files: ["**/page/**/*js"], languageOptions: { globals: globals.browser } },
+	{ files: ["**/page/**/*js", "**/static/*.js"], languageOptions: { globals: globals.browser } },
 ];
