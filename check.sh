@@ -60,7 +60,7 @@ packages() {
 		echo libhikaricp-java libpostgresql-jdbc-java postgresql
 		echo libjakarta-annotation-api-java user-mode-linux
 		;;
-	apps) echo maven postgresql ;;
+	apps) echo maven postgresql "$(command -v npm >/dev/null || echo npm)" ;;
 	abi) echo abigail-tools git ;;
 	valgrind) echo valgrind ;;
 	coverage) echo lcov ;;

@@ -1,5 +1,5 @@
 # Real applications, which Maven builds with libraries from Maven Central.
-long_tests += %D%/quick.sh %D%/quiet.sh %D%/smoke.sh %D%/zero_downtime.py
+long_tests += %D%/custom_domain.py %D%/quick.sh %D%/quiet.sh %D%/smoke.sh %D%/zero_downtime.py
 EXTRA_DIST += %D%/comparison.py %D%/compatibility.py %D%/harness.py %D%/library_rows.py \
 	%D%/maven.py %D%/mock_server.py %D%/quick.sh %D%/server_rows.py
 EXTRA_DIST += %D%/ktor %D%/libraries %D%/micronaut %D%/quarkus %D%/tomcat %D%/vertx %D%/webflux \
@@ -7,3 +7,5 @@ EXTRA_DIST += %D%/ktor %D%/libraries %D%/micronaut %D%/quarkus %D%/tomcat %D%/ve
 
 EXTRA_DIST += %D%/lambda-zip %D%/quiet.py %D%/quiet.sh %D%/smoke.sh %D%/zero_downtime.py
 EXTRA_DIST += %D%/lambda_http.py %D%/lambda_rows.py %D%/lambda_runtime.py %D%/lambdas
+EXTRA_DIST += %D%/custom_domain.mjs %D%/custom_domain.py %D%/mcp %D%/mcp_session.mjs %D%/npm.py \
+	%D%/stream_rows.py

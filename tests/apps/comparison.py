@@ -19,7 +19,8 @@ from fixture import Client, Response, expect, same, wait_for
 from harness import Row, Run
 
 # The gateway manages the connection, and adds headers about the call.
-IGNORED_HEADERS = "connection|content-length|date|jsl-.*|keep-alive|server-timing|transfer-encoding"
+IGNORED_HEADERS = ("connection|content-length|date|jsl-.*|keep-alive|server-timing|"
+                   "transfer-encoding|x-accel-buffering")
 # Texts that differ between any two installations or runs.
 VARYING = [r"(?<=^etag: ).*", r"\w{3}, \d+ \w{3} \d{4} [\d:]+ GMT", r"(?i:jsessionid)=\w+",
            r"\d{4}-\d\d-\d\dT[\d:.]+", r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"]

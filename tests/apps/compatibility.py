@@ -17,12 +17,16 @@ from pathlib import Path
 import lambda_rows
 import library_rows
 import maven
+import npm
 import server_rows
-from fixture import SOURCE, Cluster, enter_network_namespace, expect, skip
+import stream_rows
+from fixture import SOURCE, Cluster, expect, skip
+from fixture.proxies import isolate_network
 from harness import DOMAIN, Row, Run, java_version
 
 ROWS: list[Row] = [
     *server_rows.ROWS,
+    *stream_rows.ROWS,
     *library_rows.ROWS,
     *lambda_rows.ROWS,
 ]
@@ -97,10 +101,9 @@ def main() -> None:
     built = {row.name: maven.package(row.project) for row in rows}
     for tool in {tool for row in rows for tool in row.tools}:
         maven.package(tool)
-    try:
-        enter_network_namespace()
-    except OSError as error:
-        skip(f"network namespaces are not available here: {error}")
+    for project in {row.npm for row in rows if row.npm}:
+        npm.install(project)
+    isolate_network()
 
     failed = [f"{row.guide} lacks the commands of {row.name}" for row in undocumented_rows()]
     with ExitStack() as clusters:  # keeps their logs after a failure

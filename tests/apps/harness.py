@@ -27,6 +27,7 @@ class Row:
     project: Path  # of Maven; several rows can share one
     check: Callable[["Run"], None]  # raises an exception if the row fails
     tools: Sequence[Path] = ()  # further projects that the check gets from maven.package()
+    npm: Path | None = None  # a project whose packages the check gets from npm.install()
     network: Sequence[str] = ()  # the HOST:PORT entries that the operator has to allow
     native: bool = False  # the operator has to permit native code
     quick: bool = False  # part of the selection for CI
@@ -77,7 +78,7 @@ class Run(ExitStack):
         return Client(self.api.address, Host=f"{name}.{DOMAIN}:{self.cluster.gateway.http_port}")
 
     def log_lines(self, function: str) -> list[dict[str, Any]]:
-        """Only those of the newest version, because an earlier row may have used the name."""
+        """The lines of the newest version."""
         version = self.api.expect(200, "GET", f"/functions/{function}")["version"]
         log = self.api.expect(200, "GET", f"/functions/{function}@{version}/logs?limit=1000")
         return list(log["lines"])

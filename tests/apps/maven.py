@@ -12,6 +12,7 @@ import shutil
 import subprocess
 import sys
 from pathlib import Path
+from typing import Callable
 
 from fixture import BUILD, expect, skip
 
@@ -26,13 +27,16 @@ def read_sources(project: Path) -> dict[Path, bytes]:
             if path.is_file() and not path.is_relative_to(project / "target")}
 
 
-def build(sources: dict[Path, bytes], directory: Path) -> None:
-    if not shutil.which("mvn"):
-        skip("maven is not installed")
+def write_sources(sources: dict[Path, bytes], directory: Path) -> None:
     shutil.rmtree(directory, ignore_errors=True)
     for name, content in sources.items():
         (directory / name).parent.mkdir(parents=True, exist_ok=True)
         (directory / name).write_bytes(content)
+
+
+def run_maven(directory: Path) -> None:
+    if not shutil.which("mvn"):
+        skip("maven is not installed")
     options = f"{JVM_OPTIONS} {os.environ.get('MAVEN_OPTS', '')}"
     maven = subprocess.run(COMMAND, cwd=directory, env=dict(os.environ, MAVEN_OPTS=options),
                            stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
@@ -40,7 +44,7 @@ def build(sources: dict[Path, bytes], directory: Path) -> None:
     expect(maven.returncode == 0, f"Maven cannot build {directory}:\n{maven.stdout}")
 
 
-def package(project: Path) -> Path:
+def package(project: Path, build: Callable[[Path], None] = run_maven) -> Path:
     """Returns a built copy of the project, which the caller must not change."""
     sources = read_sources(project)
     digest = hashlib.sha256(repr((COMMAND, sources)).encode()).hexdigest()
@@ -50,7 +54,8 @@ def package(project: Path) -> Path:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not built.exists():
             unfinished = CACHE / f"{project.name}.unfinished"
-            build(sources, unfinished)
+            write_sources(sources, unfinished)
+            build(unfinished)
             unfinished.rename(built)
     return built
 

@@ -11,6 +11,7 @@ import urllib.parse
 from comparison import Commands, Side, compared
 from fixture import SOURCE, expect, same, wait_for
 from harness import APPS, java_version
+from stream_rows import default_streams
 
 # Large enough for the frameworks to store it in a file, and within their default limits.
 UPLOAD = random.Random(1).randbytes(900_000)
@@ -77,6 +78,7 @@ def spring_mvc(side: Side) -> None:
 def spring_webflux(side: Side) -> None:
     side.varying += [r'"requestId":"[^"]*"', r"(?<=epoll-)\d+"]
     common_routes(side)
+    default_streams(side)
     thread = side.request(200, "GET", "/thread").text
     expect("-epoll-" in thread, f"the thread {thread} does not use the native transport")
     same("a range", "static", side.request(206, "GET", "/static.txt", Range="bytes=2-7").text)
@@ -84,8 +86,14 @@ def spring_webflux(side: Side) -> None:
 
 def quarkus(side: Side) -> None:
     common_routes(side)
+    default_streams(side)
     same("the log manager", "org.jboss.logmanager.LogManager",
          side.request(200, "GET", "/log-manager").text)
+
+
+def vertx(side: Side) -> None:
+    common_routes(side)
+    default_streams(side)
 
 
 def tomcat(side: Side) -> None:
@@ -132,7 +140,7 @@ ROWS = [
         java="java -cp 'build/install/app/lib/*' app.MainKt",
         deploy="jsl-client deploy app build/install/app --main app.MainKt --class-path 'lib/*'"
                " --server")),
-    compared("vertx", APPS / "vertx", common_routes, Commands(
+    compared("vertx", APPS / "vertx", vertx, Commands(
         java="java -jar target/app.jar", port=9000,
         deploy="jsl-client deploy app target/app.jar --server --port 9000"), quick=True),
     compared("tomcat", APPS / "tomcat", tomcat, Commands(

@@ -20,6 +20,7 @@ public class Main {
 		router.get("/fail").handler(context -> {
 			throw new IllegalStateException("deliberate failure");
 		});
+		Streams.addTo(router);
 		router.route().handler(StaticHandler.create());
 		vertx.createHttpServer().requestHandler(router).listen(9000).await();
 	}
