@@ -37,6 +37,7 @@ bench_peers = \
 	%D%/services.py \
 	%D%/slow.py \
 	%D%/slow_systems.py \
+	%D%/streams.py \
 	%D%/wrk.py
 EXTRA_PROGRAMS = $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
 	$(bench_jobs)
@@ -65,7 +66,7 @@ bench: all $(bench_programs)
 bench-failover bench-idle bench-members: all $(bench_node)
 bench-append: all $(bench_append)
 bench-dispatch: all $(bench_dispatch)
-bench-files bench-functions bench-grading bench-java bench-junit bench-services: all
+bench-files bench-functions bench-grading bench-java bench-junit bench-services bench-streams: all
 bench-jobs: all $(bench_jobs)
 bench-slow: all tests/integration/netns_hub$(EXEEXT)
 bench-http: all $(bench_http)
@@ -74,7 +75,7 @@ bench-http: BENCH_SCRIPT = cached
 BENCH_SCRIPT = $(@:bench-%=%)
 bench-append bench-dispatch bench-failover bench-files bench-functions bench-grading \
 bench-http bench-idle bench-java bench-jobs bench-junit bench-members bench-services \
-bench-slow:
+bench-slow bench-streams:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	$(python_env) python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
@@ -85,4 +86,4 @@ clean-bench:
 
 .PHONY: bench bench-append bench-dispatch bench-failover bench-files bench-functions \
 	bench-grading bench-http bench-idle bench-java bench-jobs bench-junit bench-members \
-	bench-services bench-slow clean-bench
+	bench-services bench-slow bench-streams clean-bench

@@ -139,9 +139,14 @@ def tomcat(args: argparse.Namespace) -> None:
 
 
 @functools.cache
+def maven_build(project: Path) -> Path:
+    """Returns the directory `target` of a built copy."""
+    command = [sys.executable, f"{TESTS}/../apps/maven.py", str(project)]
+    return Path(subprocess.check_output(command, text=True).strip(), "target")
+
+
 def spring_jar() -> Path:
-    command = [sys.executable, f"{TESTS}/../apps/maven.py", f"{TESTS}/../../examples/spring-boot"]
-    return Path(subprocess.check_output(command, text=True).strip(), "target/notes.jar")
+    return maven_build(TESTS / "../../examples/spring-boot") / "notes.jar"
 
 
 def start_spring(alone: Server) -> None:
