@@ -51,7 +51,8 @@ static void propose(struct jsl_store *s, struct jsl_store_waiter *w,
 	c->now_at = jsl_store__now(s);
 	c->ids = &w->rpc->id;
 	c->n_ids = 1;
-	if (c->has_request && jsl_store__keeps_code(w, p->request, p->base))
+	if (c->has_request && p->base != NULL &&
+	    jsl_store__keeps_code(w, p->request, p->base))
 		JSL_STORE_SET(c, version_format, p->base->meta->format);
 	if (w->rpc->kind == JSL_STORE_RPC(ROLLBACK) && p->base != NULL)
 		JSL_STORE_SET(c, restored, p->base->meta->version);
