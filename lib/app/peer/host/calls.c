@@ -370,14 +370,16 @@ static enum host_stream_end stream_end_of(const struct host_instance *i,
 	}
 }
 
-/* A client that disconnects is no failure, and host__cut() logs for all streams at once.
- */
+/* A disconnect is no failure, and host__cut() logs one line for all streams. */
 static void conclude_stream(struct host_instance *i, uint64_t now_us, struct host_call *c,
 			    const struct jsl_call_result *result)
 {
 	enum host_stream_end end = stream_end_of(i, result->status);
 
 	i->host->stream_ends[end]++;
+	/* The end of the response may still wait for a stalled client. */
+	if (end == HOST_STREAM_TIMEOUT || end == HOST_STREAM_CUT)
+		(void)jsl_node_abort_request(i->host->node, c->node.key.lo);
 	if (end == HOST_STREAM_TIMEOUT || end == HOST_STREAM_FAILED)
 		host__log_event(i, FUNCTIONS__STREAM__FAILED, c->call.request_id,
 				"the stream was aborted: ", result->message,
