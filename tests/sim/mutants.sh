@@ -480,6 +480,7 @@ W20_ROOM|functions|30|handshakes keep to max_streams
 W20_GROW|functions|1|max_streams starts an instance
 W20_DEADLINE|functions|200|streams cannot prevent a stop
 W20_GRACE|functions|200|streams last until their deadline
+W20_ESTIMATE|pool_streams|0|a stream is no long call
 W20_AHEAD|pool_streams|0|a stream is not sent ahead
 W20_BUSY|pool_streams|0|an instance with streams is not idle
 W20_REPLACED|pool_streams|0|streams leave a replaced version

@@ -12,6 +12,7 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool/calls.c \
 	%D%/pool/candidates.c \
 	%D%/pool/check.c \
+	%D%/pool/deadlines.c \
 	%D%/pool/evict.c \
 	%D%/pool/guests.c \
 	%D%/pool/instances.c \

@@ -179,8 +179,7 @@ static void on_reply(struct world *w, struct node *gateway, void *arg)
 	if (q->closed)
 		return;
 	gateway->links[q->worker->index].heard_us = w->now_us;
-	/* A streamed answer has two messages, and the first to arrive counts as its head.
-	 */
+	/* A streamed answer has two messages, and the first to arrive is its head. */
 	if (q->head.kind == 0 || q->call->has_head)
 		close_request(q);
 	gateway_replied(w, q);

@@ -604,7 +604,13 @@ static void a_long_upload_is_no_load(struct world *w)
 	struct function *f = add_chat(w, 8, 2048);
 
 	call_as(w, f, 1, UPLOAD);
-	call_as(w, f, 900, BUFFERED);
+	world_run(w, SECONDS);
+	f->run_us = 50 * MS;
+	for (int i = 0; i < 90; i++) {
+		for (int n = 0; n < 3; n++)
+			gateway_call_as(w, gateway(w), f, true, BUFFERED, NULL);
+		world_run(w, SECONDS);
+	}
 	all_answered(w, f);
 	expect(w, f->newest->starts == 1, "%u starts", f->newest->starts);
 }

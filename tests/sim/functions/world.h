@@ -54,8 +54,7 @@ struct function {
 	enum handler handler;
 	uint64_t start_us, run_us;
 	uint32_t wait_ms;
-	uint64_t stream_us; /* the longest stream; 0: its clients make only buffered calls
-			     */
+	uint64_t stream_us; /* the longest stream; 0: all calls are buffered */
 	struct function
 		*service; /* each call waits for a call of it, for up to WALL_US */
 	bool is_service;

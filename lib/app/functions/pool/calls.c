@@ -292,8 +292,7 @@ static bool may_go_ahead(const struct jsl_pool *p, const struct jsl_pool_instanc
 	       i->running < v->settings.concurrency + p->opts.ahead;
 }
 
-/* Any response may turn out to be a stream, so an instance at max_streams comes second.
- */
+/* Any response may be a stream, so an instance at max_streams comes second. */
 static struct jsl_pool_instance *choose(const struct jsl_pool *p,
 					const struct jsl_pool_version *v,
 					const struct jsl_pool_call *c)
@@ -364,8 +363,7 @@ static bool next_of_version(struct jsl_pool *p, uint64_t now_us,
 						.instance = i};
 		return true;
 	}
-	/* W20. It waits at its gateway, because it would block the calls behind it here.
-	 */
+	/* W20. It waits at its gateway, because it would block other calls here. */
 	if (c->handshake && free_places(v) > 0) {
 		bool soon = jsl_pool__ensure_stream_room(p, now_us, v);
 
@@ -390,6 +388,18 @@ bool jsl_pool__next_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_ac
 	return false;
 }
 
+static void leave_instance(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
+{
+	struct jsl_pool_instance *i = c->instance;
+
+	assert(pool_is_busy(i));
+	i->running -= !c->detached;
+	if (c->streaming)
+		jsl_pool__end_stream(c);
+	c->instance = NULL;
+	jsl_pool__release(p, now_us, i);
+}
+
 void jsl_pool_answered(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
 		       uint64_t run_us)
 {
@@ -407,7 +417,7 @@ void jsl_pool_answered(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call
 	else if (v->short_calls < SHORT_CALLS)
 		v->short_calls++;
 	i->calls++;
-	jsl_pool__release(p, now_us, c);
+	leave_instance(p, now_us, c);
 }
 
 void jsl_pool_put_back(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
@@ -423,5 +433,5 @@ void jsl_pool_put_back(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call
 	enqueue(p, v, c, before);
 	if (p->stopping)
 		reject(p, now_us, c, JSL_POOL_STOPPING);
-	jsl_pool__release(p, now_us, c);
+	leave_instance(p, now_us, c);
 }

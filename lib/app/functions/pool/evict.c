@@ -47,7 +47,8 @@ static void count_instance(struct jsl_pool *p, const struct jsl_pool_instance *i
 
 	add(i->role == POOL_REGULAR ? &p->usage : &p->extra, i);
 	add(i->role == POOL_REGULAR ? &o->usage : &o->extra, i);
-	o->launching[i->role] += pool_is_launching(i);
+	o->launching[i->role == POOL_GUEST ? POOL_REGULAR : i->role] +=
+		pool_is_launching(i);
 	if (i->role == POOL_GUEST)
 		add(&p->guests, i);
 }

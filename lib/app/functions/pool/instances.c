@@ -112,15 +112,8 @@ uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i)
 	return i->used_us + idle_us;
 }
 
-void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
+void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
 {
-	struct jsl_pool_instance *i = c->instance;
-
-	assert(pool_is_busy(i));
-	i->running -= !c->detached;
-	if (c->streaming)
-		jsl_pool__end_stream(c);
-	c->instance = NULL;
 	i->used_us = now_us;
 	stop_if_drained(p, i);
 	if (i->version->waiting.calls > 0)

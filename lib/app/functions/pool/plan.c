@@ -348,9 +348,9 @@ static enum attempt try_start(struct round *r, struct jsl_pool_version *v, enum 
 static bool has_core_of_caller(const struct round *r, const struct pool_owner *o)
 {
 	uint32_t cores = r->pool->opts.cores;
-	uint32_t own = o->launching[POOL_REGULAR] + o->launching[POOL_GUEST];
 
-	return r->launching - r->calling < cores && own < cores + NESTED_STARTS;
+	return r->launching - r->calling < cores &&
+	       o->launching[POOL_REGULAR] < cores + NESTED_STARTS;
 }
 
 /*

@@ -106,8 +106,7 @@ enum jsl_pool_cut {
 	JSL_POOL_CUT_DRAIN =
 		1,	       /* drain_us has passed, and the instance stops for .stop */
 	JSL_POOL_CUT_REPLACED, /* likewise for replaced_drain_us */
-	JSL_POOL_CUT_WITHDRAWN, /* the version is deleted, or its owner has lost `hosting`
-				 */
+	JSL_POOL_CUT_WITHDRAWN, /* the version is deleted, or has lost `hosting` */
 };
 
 enum jsl_pool_action_kind {
@@ -279,8 +278,7 @@ struct jsl_pool_room jsl_pool_room(const struct jsl_pool *p, uint64_t number);
 
 /* ---- streams (W20) ---- */
 
-/** The response of the running call @c is a stream. jsl_pool_answered() follows its end.
- */
+/** The running call @c responds with a stream. jsl_pool_answered() follows its end. */
 void jsl_pool_streaming(struct jsl_pool *p, struct jsl_pool_call *c);
 /** The running call @c has a stream, and no longer needs its place. */
 void jsl_pool_detach(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);

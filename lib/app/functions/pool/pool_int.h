@@ -78,8 +78,8 @@ struct pool_owner {
 	struct pool_queue_size waiting;
 
 	/* Valid during a plan. */
-	struct pool_usage usage, extra; /* of regular and of extra instances */
-	uint32_t launching[POOL_ROLE_END];
+	struct pool_usage usage, extra;	   /* of regular and of extra instances */
+	uint32_t launching[POOL_ROLE_END]; /* guests count as regular */
 };
 
 enum pool_state {
@@ -169,8 +169,7 @@ struct jsl_pool_version {
 	uint32_t part;
 	uint64_t part_us, lowered_us;
 
-	/* W2: the instances that probes or streams need, until they start or this time.
-	 */
+	/* W2: instances that probes or streams need, until they start or this time. */
 	uint32_t wanted;
 	uint64_t wanted_until_us;
 
@@ -340,8 +339,8 @@ void jsl_pool__retire(struct jsl_pool *p, struct jsl_pool_instance *i,
 		      enum jsl_pool_stop why);
 void jsl_pool__retire_all(struct jsl_pool *p, struct jsl_pool_version *v,
 			  enum jsl_pool_stop why);
-/** @c leaves its instance. */
-void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);
+/** A call has left @i. */
+void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
 /** When @i ends if it gets no further call. */
 uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i);
 
@@ -362,6 +361,13 @@ void jsl_pool__end_stream(struct jsl_pool_call *c);
 /** Returns true if an instance of @v has room for a stream, or if one will start. */
 bool jsl_pool__ensure_stream_room(struct jsl_pool *p, uint64_t now_us,
 				  struct jsl_pool_version *v);
+
+/* deadlines.c */
+/** The streams of @i end replaced_drain_us after @from_us at the latest. */
+void jsl_pool__set_replaced_deadline(const struct jsl_pool *p,
+				     struct jsl_pool_instance *i, uint64_t from_us);
+/** Lift that deadline, unless @i is already draining. */
+void jsl_pool__clear_replaced_deadline(struct jsl_pool_instance *i);
 /** Set the deadlines of streams when @v gets the settings @s. */
 void jsl_pool__describe_streams(const struct jsl_pool *p, uint64_t now_us,
 				struct jsl_pool_version *v,
@@ -374,8 +380,7 @@ void jsl_pool__review_streams(struct jsl_pool *p, uint64_t now_us,
 /** True if @v may start a guest that reserves @bytes. */
 bool jsl_pool__admits_guest(const struct jsl_pool *p, const struct jsl_pool_version *v,
 			    uint64_t bytes);
-/** Make the guests of @v regular instances if they fit, or else stop them when it is
- * time. */
+/** Make the guests of @v regular instances if they fit, and stop those that must. */
 void jsl_pool__review_guests(struct jsl_pool *p, uint64_t now_us,
 			     struct jsl_pool_version *v);
 

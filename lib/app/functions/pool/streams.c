@@ -2,102 +2,12 @@
 /*
  * The calls of a pool that have streams (W20). A detached call has given up its place,
  * but keeps its instance busy.
- *
- * A stream may never end by itself, so the streams of an instance that has to stop get a
- * deadline. A CUT closes them then, and the instance stops after its last call as usual.
  */
 
 #include <assert.h>
 
 #include "app/functions/pool/pool_int.h"
 #include "base/rule.h"
-
-/* ---- deadlines ---- */
-
-static void set_deadline(struct jsl_pool_instance *i, uint64_t at_us,
-			 enum jsl_pool_cut why)
-{
-	if (at_us >= i->cut_us)
-		return;
-	i->cut_us = at_us;
-	i->cut = why;
-}
-
-/* Without this deadline, the streams would keep their clients on the old code. */
-static void set_replaced_deadline(const struct jsl_pool *p, struct jsl_pool_instance *i,
-				  uint64_t from_us)
-{
-	if (JSL_RULE(W20_REPLACED))
-		set_deadline(i, from_us + p->opts.replaced_drain_us,
-			     JSL_POOL_CUT_REPLACED);
-}
-
-static void clear_replaced_deadline(struct jsl_pool_instance *i)
-{
-	if (i->state == POOL_SERVING && i->cut == JSL_POOL_CUT_REPLACED)
-		i->cut_us = UINT64_MAX;
-}
-
-void jsl_pool__describe_streams(const struct jsl_pool *p, uint64_t now_us,
-				struct jsl_pool_version *v,
-				const struct jsl_version_settings *s)
-{
-	bool loses_hosting = v->settings.stream_idle_ms != 0 && s->stream_idle_ms == 0;
-
-	jsl_list_foreach (it, &v->instances) {
-		struct jsl_pool_instance *i = pool_instance_of(it);
-
-		if (i->streams == 0)
-			continue;
-		if (loses_hosting && JSL_RULE(W20_HOSTING))
-			set_deadline(i, now_us, JSL_POOL_CUT_WITHDRAWN);
-		else if (s->current)
-			clear_replaced_deadline(i);
-		else if (v->settings.current)
-			set_replaced_deadline(p, i, now_us);
-	}
-}
-
-/* Only an instance within the reserve holds nothing that a call may be waiting for. */
-static void set_drain_deadline(const struct jsl_pool *p, uint64_t now_us,
-			       struct jsl_pool_instance *i)
-{
-	if (i->role == POOL_PREDECESSOR && !p->stopping &&
-	    jsl_pool__overflow(p, p->extra.bytes) == 0)
-		set_replaced_deadline(p, i, now_us);
-	else
-		set_deadline(i, now_us + p->opts.drain_us, JSL_POOL_CUT_DRAIN);
-}
-
-/* The instances of a deleted version continue to serve the calls that wait (W9). */
-static void cut(struct jsl_pool *p, struct jsl_pool_instance *i)
-{
-	i->is_cut = true;
-	pool_enlist(&p->orders, &i->action);
-	if (!i->version->gone)
-		jsl_pool__retire(p, i, JSL_POOL_STOP_REPLACED);
-}
-
-void jsl_pool__review_streams(struct jsl_pool *p, uint64_t now_us,
-			      struct jsl_pool_version *v)
-{
-	jsl_list_foreach (it, &v->instances) {
-		struct jsl_pool_instance *i = pool_instance_of(it);
-
-		if (v->gone && JSL_RULE(W20_DELETED))
-			set_deadline(i, now_us, JSL_POOL_CUT_WITHDRAWN);
-		else if (i->state == POOL_DRAINING && JSL_RULE(W20_DEADLINE))
-			set_drain_deadline(p, now_us, i);
-		if (i->streams == 0 || i->is_cut || i->cut_us == UINT64_MAX)
-			continue;
-		if (now_us < i->cut_us && JSL_RULE(W20_GRACE))
-			pool_plan_at(p, i->cut_us);
-		else
-			cut(p, i);
-	}
-}
-
-/* ---- calls ---- */
 
 bool jsl_pool__ensure_stream_room(struct jsl_pool *p, uint64_t now_us,
 				  struct jsl_pool_version *v)
@@ -126,7 +36,7 @@ void jsl_pool_streaming(struct jsl_pool *p, struct jsl_pool_call *c)
 	i->handshakes += c->handshake;
 	/* A call after the lag has asked for the replaced version by its number. */
 	if (!v->settings.current && c->since_us < v->lag_us)
-		set_replaced_deadline(p, i, v->lag_us);
+		jsl_pool__set_replaced_deadline(p, i, v->lag_us);
 	pool_plan_at(p, i->cut_us);
 }
 
@@ -143,8 +53,7 @@ void jsl_pool_detach(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *
 	i->handshakes -= c->handshake;
 	i->running--;
 	pool_enlist(&p->runnable, &i->version->runnable);
-	/* An event stream cannot wait for a start, because it looks like any other call.
-	 */
+	/* An event stream cannot wait for a start, because it looks like any call. */
 	if (i->state == POOL_SERVING && !pool_has_stream_room(i))
 		(void)jsl_pool__ensure_stream_room(p, now_us, i->version);
 }
@@ -158,6 +67,6 @@ void jsl_pool__end_stream(struct jsl_pool_call *c)
 	else
 		i->handshakes -= c->handshake;
 	if (--i->streams == 0)
-		clear_replaced_deadline(i);
+		jsl_pool__clear_replaced_deadline(i);
 	c->streaming = c->detached = false;
 }

@@ -300,8 +300,7 @@ static bool needs_leader(const struct jsl_router *r, uint64_t now_us,
 				 now_us - c->since_us >= JSL_ROUTER_LOST_US);
 }
 
-/* W20. Replace @seat if it cannot take the stream of @c. Returns NULL if @c has to end.
- */
+/* W20. Replace @seat if it cannot take the stream of @c. Returns NULL if @c ends. */
 static struct jsl_seat *seat_for_stream(struct jsl_router_call *c, struct jsl_seat *seat)
 {
 	seat = jsl_readiness_for_stream(seat, c->handshake);

@@ -42,8 +42,7 @@ enum jsl_router_end {
 	JSL_ROUTER_NO_PLACE,	  /* FULL: the workers had no place for it */
 	JSL_ROUTER_WORKER_LOST,	  /* LOST: it may have run */
 	JSL_ROUTER_NO_LEADER,	  /* FULL: no worker can run it without a leader */
-	JSL_ROUTER_OLD_WORKERS, /* FULL: it has a stream, which its workers do not support
-				 */
+	JSL_ROUTER_OLD_WORKERS,	  /* FULL: its workers do not support its stream */
 };
 
 /** The caller embeds this in its own object, and keeps it until the call has ended. */
