@@ -2,3 +2,7 @@
 long_tests += %D%/stream_calls.py %D%/stream_faults.py %D%/stream_mixed.py
 EXTRA_DIST += %D%/stream_calls.py %D%/stream_faults.py %D%/stream_mixed.py \
 	%D%/streaming_function.py
+
+# W5, W20: streams at instances that have to stop, and at nodes that are killed.
+long_tests += %D%/stream_deadlines.py %D%/stream_kills.py
+EXTRA_DIST += %D%/stream_deadlines.py %D%/stream_kills.py
