@@ -41,8 +41,8 @@ class Grants(unittest.TestCase):
         bob.expect(403, "POST", "/jobs", {"function": "report", "args": ["a"]})
 
     def test_the_job_of_a_schedule_gets_them(self) -> None:
-        jobs = wait_for("a scheduled job", lambda: ann.ok(
-            "GET", "/jobs?function=timed&status=ok").json["jobs"], timeout_s=150)
+        jobs = wait_for("a scheduled job", lambda: ann.ok("GET", "/jobs?function=timed&status=ok"),
+                        lambda response: len(response.json["jobs"]), timeout_s=150).json["jobs"]
         self.assertIn("jsl-caller=timed", ann.ok("GET", f"/jobs/{jobs[0]['id']}").json["stdout"])
 
     def test_they_outlast_a_new_secret_and_end_with_hosting(self) -> None:
