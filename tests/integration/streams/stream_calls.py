@@ -267,6 +267,13 @@ class BadInput(unittest.TestCase):
                 expect_cut(f.open(f"{DOWNLOAD}&{fault}"))
         STREAMING[0].await_log("a late exception")
 
+    def test_an_exception_in_try_with_resources_cuts_the_response(self) -> None:
+        expect_cut(handler.open(f"{DOWNLOAD}&end=unwind"))
+
+    def test_a_handler_may_continue_after_closing_its_response(self) -> None:
+        self.assertTrue(handler.get(f"{DOWNLOAD}&end=linger&id=linger").data == LARGE)
+        handler.release("linger")
+
     def test_no_byte_beyond_the_announced_length_reaches_the_client(self) -> None:
         for f in self.beside_a_healthy_stream():
             with f.open(f"{DOWNLOAD}&length={8 * MB}") as stream:

@@ -274,7 +274,7 @@ public final class Call {
 
 	/** The delay of StreamHost.watch() has passed. */
 	public synchronized void stayedOpen() {
-		response.stream();
+		response.stayedOpen();
 	}
 
 	/** Resume the code that serves this call. The caller must hold no monitor. */

@@ -17,6 +17,7 @@ public final class Response {
 	/** Without a flush, the writes of a handler are collected into frames of this size. */
 	private static final int BATCH_BYTES = 48 << 10;
 	private static final int BATCH_CAPACITY = BATCH_BYTES + Frame.DATA_MAX;
+	private static final long END_DELAY_NS = 1_000_000_000;
 
 	private final Call call;
 	private final int code;
@@ -28,6 +29,8 @@ public final class Response {
 	private int backlog; /* bytes that are charged to Budget.BACKLOGS */
 	private int keptCapacity; /* an empty queue releases a larger array */
 	private volatile boolean isStreaming;
+	private boolean endsLater;
+	private long endAtNs;
 	private boolean isComplete; /* the producer has called end() */
 	private boolean isSent; /* the frame END has left */
 
@@ -130,6 +133,24 @@ public final class Response {
 			else
 				call.answer(code, headers, queue.array(), queue.size());
 		}
+	}
+
+	/** End a stream after a delay, unless end() or a failure of the call comes first. */
+	public void endLater() {
+		synchronized (call) {
+			endsLater = true;
+			endAtNs = System.nanoTime() + END_DELAY_NS;
+			call.streams.watch(call);
+		}
+	}
+
+	void stayedOpen() {
+		if (!endsLater)
+			stream();
+		else if (System.nanoTime() - endAtNs >= 0)
+			end();
+		else
+			call.streams.watch(call);
 	}
 
 	/** Buffer the bytes. Returns false if they belong to a stream, which may begin here. */

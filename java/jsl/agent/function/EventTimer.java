@@ -10,6 +10,7 @@ import jsl.agent.jvm.Threads;
 /**
  * Decides that an event stream stays open (W13). Some servers use that content type for a single
  * message. Such a response ends before the delay, and keeps the guarantees of a buffered one.
+ * The timer also serves Response.endLater().
  */
 final class EventTimer implements Runnable {
 	private static final long DELAY_NS = 100_000_000;

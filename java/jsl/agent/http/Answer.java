@@ -19,6 +19,7 @@ import jsl.agent.protocol.Frame;
  * The call ends at close(). It also ends when the body has its announced length and the
  * handler has returned. An incomplete answer fails the call only after the handler has
  * returned: try-with-resources closes first, and the exception that follows is the cause.
+ * For the same reason, the end of a stream of unknown length waits briefly for that return.
  */
 public final class Answer extends OutputStream {
 	static final int NO_CODE = -1;
@@ -201,7 +202,12 @@ public final class Answer extends OutputStream {
 				throw refuse(Frame.RUN_NO_ANSWER,
 					"The handler closed the response while another thread was writing to it");
 			response.awaitSent();
-			send();
+			if (announced == Call.UNKNOWN_LENGTH && response.isStreaming() && !hasReturned) {
+				announced = length;
+				response.endLater();
+			} else {
+				send();
+			}
 			closed = true;
 		}
 	}
