@@ -32,6 +32,8 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/instance_int.h \
 	%D%/instance/life.c \
 	%D%/instance/lines.c %D%/instance/lines.h \
+	%D%/instance/stream_frames.c \
+	%D%/instance/streamed.c %D%/instance/streamed.h \
 	%D%/instance/streams.c %D%/instance/streams.h \
 	%D%/job/application.c %D%/job/application.h \
 	%D%/job/classes.c %D%/job/classes.h \
