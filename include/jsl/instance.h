@@ -282,6 +282,16 @@ JSL_API void jsl_instance_stop(struct jsl_instance *i);
 JSL_API void jsl_instance_abort_streams(struct jsl_instance *i, const char *why);
 
 /**
+ * Returns the max_streams that is in effect, from on_ready on. It is lower than the
+ * option if this process's hard limit of open files or the sandbox's ports do not
+ * suffice.
+ *
+ * @param i the instance
+ * @return streams; 0 for a handler, and without on_head
+ */
+JSL_API uint32_t jsl_instance_max_streams(const struct jsl_instance *i);
+
+/**
  * Returns the memory that an instance really uses: the private pages of its processes,
  * its classes and its files. This makes no system call. The number is 50 ms old at most.
  *

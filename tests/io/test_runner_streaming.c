@@ -15,7 +15,7 @@
 #include "processes.h"
 #include "runner/instance/instance_int.h"
 
-enum { BULK_BYTES = 20 << 20, SOCKETS = 1500, SOURCE_MAX = 1 << 15, PERIOD = 251 };
+enum { BULK_BYTES = 20 << 20, SOCKETS = 1000, SOURCE_MAX = 1 << 15, PERIOD = 251 };
 
 struct exchange {
 	struct answer answer; /* first, because it is the call's tag */
@@ -242,9 +242,9 @@ START_TEST(w19_a_sandbox_holds_max_streams_until_they_are_aborted)
 }
 END_TEST
 
-START_TEST(w19_the_log_names_a_low_limit_of_open_files)
+START_TEST(w19_the_limit_of_open_files_lowers_max_streams)
 {
-	const struct rlimit low = {2000, 2000};
+	const struct rlimit low = {512, 512};
 	struct instance t;
 	struct fixture f;
 
@@ -252,7 +252,8 @@ START_TEST(w19_the_log_names_a_low_limit_of_open_files)
 		return;
 	ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &low), 0);
 	start(&t, (struct jsl_spec){.server = 1, .application = 1});
-	expect_part(t.log, "open files, but the worker allows 2000; lower --max-streams");
+	ck_assert_uint_eq(jsl_instance_max_streams(t.i), 64);
+	expect_part(t.log, "can hold only 64 of the 2048 streams");
 	instance_deinit(&t);
 }
 END_TEST
@@ -307,5 +308,5 @@ SUITE_MAIN("runner streaming", w19_large_bodies_pass_in_both_directions,
 	   w19_a_stream_outlasts_wall_ms_and_cpu_ms,
 	   w19_a_reader_that_stalls_loses_only_its_stream,
 	   w19_a_sandbox_holds_max_streams_until_they_are_aborted,
-	   w19_the_log_names_a_low_limit_of_open_files,
+	   w19_the_limit_of_open_files_lowers_max_streams,
 	   w19_the_end_of_an_instance_cuts_its_streams, a_program_for_0_3_gets_no_stream)

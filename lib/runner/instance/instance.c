@@ -26,6 +26,7 @@
 #include "runner/instance/instance_int.h"
 #include "runner/job/run.h"
 #include "runner/job/spec.h"
+#include "runner/jvm/command.h"
 #include "runner/jvm/vm_serve.h"
 
 enum { TRACE_MAX = 1 << 16, USUAL_SHUTDOWN_MS = 10000 };
@@ -367,6 +368,7 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 
 	i->vm = jvm->vm;
 	i->input.unsent = i->vm->to_vm;
+	i->streams.opts.max_streams = jsl_runner__stream_capacity(&i->vm->profile);
 	if (err == 0)
 		err = jsl_runner__vm_serve(i->vm, i->opts.concurrency, job->limits.cpu_ms,
 					   &i->gauges);
@@ -607,7 +609,6 @@ static int init_calls(struct jsl_instance *i)
 		.calls = &i->calls,
 		.input = &i->input,
 		.pump = &i->pump,
-		.max_streams = i->job->streams,
 		.wall_ms = i->job->limits.wall_ms,
 	};
 	uint64_t grace_ms = i->job->is_server ? JSL_RUNNER__AGENT_GRACE_MS : 0;
@@ -763,6 +764,11 @@ void jsl_instance_abort_streams(struct jsl_instance *i, const char *why)
 	jsl_runner__streams_abort(&i->streams, why, instance_now_us());
 	if (i->state != STARTING)
 		event_active(&i->pump, EV_TIMEOUT, 0);
+}
+
+uint32_t jsl_instance_max_streams(const struct jsl_instance *i)
+{
+	return i->streams.opts.max_streams;
 }
 
 uint64_t jsl_instance_memory(const struct jsl_instance *i)

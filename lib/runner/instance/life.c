@@ -76,7 +76,7 @@ void jsl_runner__life_started(struct jsl_instance *i, uint64_t now)
 		return;
 	if (jsl_runner__facts_ignores_probe(facts))
 		jsl_runner__diagnose_ignored_probe(i->job, i->warning);
-	jsl_runner__diagnose_streams(i->job);
+	jsl_runner__diagnose_streams(i->job, i->streams.opts.max_streams);
 	facts->awaited_port = 0;
 	i->health =
 		(struct jsl_runner__health){0}; /* a successor would start no better */

@@ -6,7 +6,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/resource.h>
 
 #include "base/util.h"
 #include "runner/job/diagnosis.h"
@@ -116,18 +115,16 @@ static void note_limit(const struct jsl_runner_job *job, struct limit l)
 	     (unsigned long long)l.value, l.unit, l.remedy);
 }
 
-void jsl_runner__diagnose_streams(const struct jsl_runner_job *job)
+void jsl_runner__diagnose_streams(const struct jsl_runner_job *job, uint32_t capacity)
 {
-	uint64_t needed = jsl_runner__open_files(&job->attempt.vm->profile);
-	struct rlimit limit;
-
-	if (job->streams > 0 && getrlimit(RLIMIT_NOFILE, &limit) == 0 &&
-	    limit.rlim_max < needed)
-		note(job,
-		     "%u streams need %llu open files, but the worker allows %llu; lower "
-		     "--max-streams, or ask the operator to raise LimitNOFILE",
-		     job->streams, (unsigned long long)needed,
-		     (unsigned long long)limit.rlim_max);
+	if (capacity == job->streams)
+		return;
+	note(job, "the instance can hold only %u of the %u streams of --max-streams; %s",
+	     capacity, job->streams,
+	     capacity == JSL_RUNNER__STREAM_PORTS
+		     ? "it has no more ports, so allow more instances"
+		     : "the operator can raise the worker's limit of open files "
+		       "(LimitNOFILE)");
 }
 
 static void diagnose(struct jsl_runner_job *job, unsigned int topic)

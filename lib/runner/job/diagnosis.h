@@ -35,7 +35,7 @@ void jsl_runner__diagnose_slow_call(struct jsl_runner_job *job);
 /** The JVM has ended, perhaps at a limit. */
 void jsl_runner__diagnose_exit(struct jsl_runner_job *job);
 
-/** Warn if the worker's limit of open files is too low for a server's streams. */
-void jsl_runner__diagnose_streams(const struct jsl_runner_job *job);
+/** Warn if a server has the @capacity for fewer streams than it has asked for. */
+void jsl_runner__diagnose_streams(const struct jsl_runner_job *job, uint32_t capacity);
 
 #endif

@@ -63,6 +63,11 @@ uint64_t jsl_runner__total_mb(const struct jsl_runner__profile *p);
 /** The limit of open files with which a JVM of @p starts. */
 uint64_t jsl_runner__open_files(const struct jsl_runner__profile *p);
 
+#define JSL_RUNNER__STREAM_PORTS 24000 /* of the 28,232 local ports of a sandbox */
+
+/** How many of p->streams fit into these ports and this process's limit of open files. */
+uint32_t jsl_runner__stream_capacity(const struct jsl_runner__profile *p);
+
 /**
  * The limits of the box's control group. They are above the limits that jsl-box enforces,
  * because the group also counts the files in /tmp, kernel memory and every process.

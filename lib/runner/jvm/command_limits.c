@@ -3,6 +3,8 @@
 
 #include "config.h"
 
+#include <sys/resource.h>
+
 #include <jsl/instance.h>
 
 #include "base/util.h"
@@ -60,6 +62,20 @@ uint64_t jsl_runner__open_files(const struct jsl_runner__profile *p)
 	       (uint64_t)p->streams * STREAM_FILES +
 	       (uint64_t)p->processes * r->thread_files +
 	       (uint64_t)p->processors * r->processor_files;
+}
+
+uint32_t jsl_runner__stream_capacity(const struct jsl_runner__profile *p)
+{
+	uint64_t others = jsl_runner__open_files(p) - (uint64_t)p->streams * STREAM_FILES;
+	struct rlimit limit = {.rlim_max = RLIM_INFINITY};
+	uint64_t files;
+
+	(void)getrlimit(RLIMIT_NOFILE, &limit);
+	/* The other needs are generous, so a low limit still leaves streams a quarter. */
+	files = jsl_max(limit.rlim_max - jsl_min(others, limit.rlim_max),
+			limit.rlim_max / 4);
+	return (uint32_t)jsl_min(p->streams,
+				 jsl_min(files / STREAM_FILES, JSL_RUNNER__STREAM_PORTS));
 }
 
 static uint64_t threads_max(const struct jsl_runner__profile *p)

@@ -302,6 +302,8 @@ uint32_t jsl_pool_in_use(const struct jsl_pool *p, uint64_t now_us, uint64_t num
 void jsl_pool_set_arg(struct jsl_pool_instance *i, void *arg);
 void *jsl_pool_arg(const struct jsl_pool_instance *i);
 void jsl_pool_ready(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
+/** @i can hold only @n streams, whatever its version allows (W19). 0 has no effect. */
+void jsl_pool_limit_streams(struct jsl_pool_instance *i, uint32_t n);
 /** @i takes no more calls (W6). */
 void jsl_pool_draining(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
 /** The health check of @i has begun to fail, or has recovered (W15). */

@@ -112,8 +112,9 @@ struct jsl_pool_instance {
 
 	/* W20: its calls with a stream, and their deadline (UINT64_MAX: none). */
 	uint32_t streams;
-	uint32_t detached;   /* those that have no place */
-	uint32_t handshakes; /* those that still have a place, and will be detached */
+	uint32_t detached;    /* those that have no place */
+	uint32_t handshakes;  /* those that still have a place, and will be detached */
+	uint32_t max_streams; /* 0: as in its version's settings */
 	uint64_t cut_us;
 	enum jsl_pool_cut cut;
 	bool is_cut;
@@ -287,7 +288,10 @@ static inline bool pool_blocks_callers(const struct jsl_pool_version *v)
 
 static inline bool pool_has_stream_room(const struct jsl_pool_instance *i)
 {
-	return i->detached + i->handshakes < i->version->settings.max_streams;
+	uint32_t max =
+		i->max_streams != 0 ? i->max_streams : i->version->settings.max_streams;
+
+	return i->detached + i->handshakes < max;
 }
 
 /** The oldest waiting call, or NULL. */

@@ -70,3 +70,8 @@ void jsl_pool__end_stream(struct jsl_pool_call *c)
 		jsl_pool__clear_replaced_deadline(i);
 	c->streaming = c->detached = false;
 }
+
+void jsl_pool_limit_streams(struct jsl_pool_instance *i, uint32_t n)
+{
+	i->max_streams = n;
+}

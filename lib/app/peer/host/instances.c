@@ -244,6 +244,7 @@ static void on_ready(void *arg)
 	snprintf(text, sizeof(text), "%" PRIu64 " ms", (now_us - i->started_us) / 1000);
 	host__log_event(i, FUNCTIONS__STREAM__START, NULL, "the instance has started in ",
 			text, NULL);
+	jsl_pool_limit_streams(i->pooled, jsl_instance_max_streams(i->jvm));
 	jsl_pool_ready(i->host->pool, now_us, i->pooled);
 	measure(i, now_us);
 	host__act(i->host, now_us);
