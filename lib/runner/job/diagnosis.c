@@ -103,7 +103,9 @@ static struct limit limit_of(const struct jsl_runner_job *job, unsigned int topi
 		[WATCHES] = {JSL_BOX_WATCHES_MAX, "watched directories",
 			     "watch fewer of them"},
 		[CPU] = {l->cpu_ms, "ms of CPU time", "raise it with --cpu-ms"},
-		[WALL] = {l->wall_ms, "ms for a call", "raise it with --wall-ms"},
+		[WALL] = {l->wall_ms, "ms for a call",
+			  "raise it with --wall-ms, or add --stream if the response is "
+			  "meant to stay open"},
 	};
 
 	return all[topic];
