@@ -41,6 +41,8 @@ struct jsl_http_streaming {
 	/* An open stream counts as one of STREAMS, instead of CALLS and CONNECTIONS. */
 	bool detaches;
 	uint32_t streams_max; /* the most STREAMS of the charged key; 0: no such limit */
+	/* How long the client may pause a streamed response, beyond request_ms. */
+	uint32_t idle_ms;
 };
 
 /** The decision of a gate. */

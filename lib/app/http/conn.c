@@ -550,12 +550,20 @@ static void receive(struct jsl_http__conn *c)
 			return;
 }
 
-/* A socket counts as writable only when much of it is free, which may take a slow reader
- * long. So a stream tries to write before it gives up. */
+/*
+ * A socket counts as writable only when much of it is free, which may take a slow reader
+ * long. So a stream tries to write before it gives up. It also waits longer than idle_ms,
+ * so that the worker ends a paused download first, and logs the reason.
+ */
 static void time_out_socket(struct jsl_http__conn *c)
 {
-	if (c->req.pump.on_end == NULL || !jsl_http__flush(c))
+	struct jsl_http_req *req = &c->req;
+	uint64_t idle_us = (uint64_t)req->streaming.idle_ms * 1000;
+
+	if (req->pump.on_end == NULL)
 		c->closing = true;
+	else if (!jsl_http__flush(c))
+		c->closing |= req->pump.stalls++ * c->http->request_us >= idle_us;
 }
 
 static void on_socket(evutil_socket_t fd, short what, void *arg)

@@ -138,6 +138,7 @@ struct jsl_http__pump {
 	struct jsl_stream *stream; /* NULL after its end */
 	struct jsl_http__window window;
 	size_t lent;	 /* bytes of the stream that the output refers to */
+	uint32_t stalls; /* timeouts of the writer since its last progress */
 	bool is_endless; /* a tunnel or an event stream */
 	bool sent_fin;	 /* of a tunnel whose client may still send */
 	bool has_length, holds_last;

@@ -249,6 +249,7 @@ bool jsl_http__flush(struct jsl_http__conn *c)
 	if (evbuffer_get_length(c->out) == before)
 		return false;
 	/* Progress restarts the writer's timeout. */
+	c->req.pump.stalls = 0;
 	if (event_pending(c->writer, EV_WRITE, NULL))
 		event_add(c->writer, &c->http->request_tv);
 	return true;

@@ -177,6 +177,15 @@ class Limits(unittest.TestCase):
         f.await_log("--stream-idle-ms")
         self.assertEqual(f.instance(), instance)
 
+    def test_a_download_can_pause_until_the_idle_timeout(self) -> None:
+        f = Function(api, "paused", SERVER, stream_idle_ms=4 * TIMEOUT_S * 1000)
+        size = 64 * MB  # more than the sockets buffer
+        with server.open(f"/download?bytes={size}") as resumed:
+            abandoned = f.open("/download")
+            f.await_log("--stream-idle-ms")
+            expect_cut(abandoned)
+            self.assertEqual(len(resumed.read()), size)
+
     def test_a_steady_upload_outlasts_the_timeouts_and_a_stalled_one_gets_408(self) -> None:
         f = Function(api, "patient", HANDLER, limits=self.SHORT, stream=True)
         piece, count = pattern(32 << 10), 15 * TIMEOUT_S

@@ -317,6 +317,7 @@ static struct jsl_http_pass pass_with_streams(const struct jsl_gateway *g,
 		.is_eager = e->stream,
 		.websocket = e->server,
 		.detaches = e->server,
+		.idle_ms = e->stream_idle_ms,
 	};
 	if (pass.is_stranger)
 		pass.streaming.streams_max = e->owner_streams;
