@@ -84,6 +84,8 @@ class Deployments(unittest.TestCase):
         for services, remedy in ((["bank"], "no function bank; deploy it first"),
                                  (["stock@prod"], "no alias prod"),
                                  (["stock@1"], "only an alias"),
+                                 (["stock=prod"], "as in stock or stock@prod"),
+                                 (["stock,shop"], "repeat --service"),
                                  (["My_Stock"], "lower-case letters"),
                                  (["http://stock.jsl.internal"], "only the name"),
                                  (["shop", "shop@prod"], "both be at shop.jsl.internal")):

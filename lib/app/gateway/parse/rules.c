@@ -159,7 +159,10 @@ const char *jsl_fields_service_refusal(const char *text)
 	size_t len = strcspn(text, "@");
 	struct jsl_qualifier qualifier = {0};
 
-	if (strpbrk(text, ":/") != NULL || strstr(text, JSL_STORE_SERVICE_SUFFIX) != NULL)
+	if (strchr(text, ',') != NULL)
+		return "list each service separately (repeat --service)";
+	if (strpbrk(text, ":/=") != NULL ||
+	    strstr(text, JSL_STORE_SERVICE_SUFFIX) != NULL)
 		return "write only the name of the function, as in stock or stock@prod";
 	if (!jsl_http_is_label((struct jsl_bytes){text, len}))
 		return "the name becomes part of a host name, so deploy the target under "
