@@ -149,12 +149,13 @@ class Claims(unittest.TestCase):
 
     def test_the_commands_of_the_client(self) -> None:
         run_client("key", "cli", "--allow-domain", "cli.test", "--allow-domain", "*.cli.test")
-        self.assertIn("cli.test,*.cli.test", run_client("keys"))
+        self.assertRegex(run_client("keys"), r"(?s)STREAMS\n.* cli\.test,\*\.cli\.test +2048\n")
         api.ok("PUT", "/functions/cli", MIRROR | {"owner": "cli"})
         output = run_client("update", "cli", "--domain", "cli.test", "--domain", "a.cli.test=prod")
         for line in ("and at http://cli.fn.test", "and at http://cli.test",
                      "and its alias prod at http://a.cli.test"):
             self.assertIn(f"{line}:{cluster.gateway.http_port}/\n", output)
+        self.assertIn("domain: a.cli.test=prod\n", run_client("functions", "cli"))
         self.assertIn("cli@1", run_client("update", "cli", "--reset", "domain"))
         self.assertIsNone(holder("cli.test"))
         run_client("key", "cli", "--allow-domain", "none")

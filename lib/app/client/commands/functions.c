@@ -140,6 +140,17 @@ static void print_counts(const json_t *counts)
 		json_number_value(json_object_get(latency, "p99")));
 }
 
+/* An option replaces such a list as a whole, so the user needs to see its items. */
+static void print_items(const char *label, const json_t *list)
+{
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const char *item = json_string_value(json_array_get(list, i));
+
+		if (item != NULL)
+			client_complain("%s: %s", label, item);
+	}
+}
+
 static int list_versions(const struct client *c, const char *name)
 {
 	jsl_autofree char *path = client_path("/functions/", name, "");
@@ -157,6 +168,8 @@ static int list_versions(const struct client *c, const char *name)
 	}
 	if (client_table_print(c, &table, json_object_get(function, "versions")) != 0)
 		return CLIENT_EXIT_CLUSTER;
+	print_items("domain", json_object_get(function, "domains"));
+	print_items("service", json_object_get(function, "services"));
 	print_counts(json_object_get(function, "counts"));
 	client_health_warn(function);
 	client_print_deleted_owner(function);
