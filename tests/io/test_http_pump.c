@@ -458,6 +458,28 @@ START_TEST(a_shortage_shrinks_the_window_and_loses_nothing)
 }
 END_TEST
 
+/* The function sets no limit here, as when it has already written its last byte. */
+START_TEST(a_reader_may_pause_only_for_idle_ms)
+{
+	const uint32_t idle_ms = 3 * SOON_MS;
+	uint64_t began_us = jsl_now_us();
+	size_t written = 0;
+
+	start(SOON_MS / 4);
+	s.pass.streaming.idle_ms = idle_ms;
+	call(GET(""));
+	respond(200, UNKNOWN);
+	while (s.ends == 0) {
+		(void)write_pattern(&written);
+		if (jsl_stream_room(response) == 0)
+			event_base_loop(s.base, EVLOOP_ONCE);
+	}
+	expect_end(JSL_HTTP_END_GONE);
+	ck_assert_uint_ge((jsl_now_us() - began_us) / 1000, idle_ms);
+	finish();
+}
+END_TEST
+
 START_TEST(a_stalled_reader_loses_its_stream)
 {
 	for (int fails = 0; fails < 2; fails++) {
@@ -693,7 +715,7 @@ SUITE_MAIN("http pump", an_eager_body_is_passed_on_as_it_arrives,
 	   the_rest_of_an_unread_body_is_no_request, only_a_complete_body_looks_complete,
 	   a_response_without_a_body_cancels_its_stream,
 	   a_shortage_shrinks_the_window_and_loses_nothing,
-	   a_stalled_reader_loses_its_stream,
+	   a_reader_may_pause_only_for_idle_ms, a_stalled_reader_loses_its_stream,
 	   a_client_that_leaves_a_silent_stream_is_noticed,
 	   anything_but_an_exact_handshake_is_an_ordinary_request,
 	   a_refused_upgrade_never_becomes_a_tunnel,
