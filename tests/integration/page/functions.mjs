@@ -593,7 +593,7 @@ await test("the editor runs the source of an application within the limits of a 
 
 await test("an administrator allows a domain, and the function gets and loses it", async () => {
 	const host = "a-rather-long-name-for-a-narrow-screen.example.org";
-	await api("PUT", "keys/tenant", {});
+	const { secret } = await api("PUT", "keys/tenant", {});
 	await api("PUT", "functions/hosted", { source: handler("one"), owner: "tenant", force: true });
 	await api("PUT", "functions/hosted/aliases/prod", { version: 1 });
 	const page = await open(`${OPEN_URL}/#functions/hosted/settings`, { width: 360, expected: /status of 403/ });
@@ -611,6 +611,7 @@ await test("an administrator allows a domain, and the function gets and loses it
 	await sees(page, "#fn-domains", host);
 	await audit(page);
 	assert.deepEqual((await api("GET", "functions/hosted")).domains, [`${host}=prod`]);
+	await sees(await openAs(secret, "#functions/hosted/settings", { expected: /status of 401/ }), "#fn-add-domain");
 	await press(page, `Remove ${host}`);
 	await accept(page);
 	await sees(page, "#fn-domains", "No custom domains");
@@ -669,7 +670,7 @@ await test("a key sees only what it may use", async () => {
 	await page.keyboard.press("Escape");
 	await become(TOKEN);
 	await sees(page, "#fn-variables-hint", "Only the key ann");
-	assert.deepEqual(await shownNames(page, "#fn-tab-settings button"), ["Remove…", "Change the owner…", ...buttons]);
+	assert.deepEqual(await shownNames(page, "#fn-tab-settings button"), ["Remove…", "Change the owner…", buttons[0], "Add a domain…", ...buttons.slice(1)]);
 	await link(page, "Functions").click();
 	assert.equal(await link(page, "anns-task").getAttribute("href"), "#tasks/anns-task");
 	await link(page, "anns").click();

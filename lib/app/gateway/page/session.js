@@ -20,6 +20,8 @@ export const owns = thing =>
 /** True if the user's functions may be public, keep instances, and have a schedule. */
 export const mayHost = () => isAdmin() || Boolean(about?.key?.hosting);
 
+export const mayUseDomains = () => isAdmin() || Boolean(about?.key?.domains.length);
+
 /**
  * Calls show with the last answer and each later one, and fail with each error.
  * @param {(about: About) => void} show

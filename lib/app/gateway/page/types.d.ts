@@ -84,7 +84,7 @@ interface About {
 	limits: Record<string, number>;
 	applications: Record<"defaults" | "limits", Record<string, number>> | null;
 	store: Record<"jobs" | "bytes" | "max_bytes", number> | null;
-	key: { name: string; hosting: boolean; submit_only: boolean } | null;
+	key: { name: string; hosting: boolean; submit_only: boolean; domains: string[] } | null;
 	nodes: { id: NodeId; role: string; address: string; slots: number; unfit: string | null }[];
 }
 

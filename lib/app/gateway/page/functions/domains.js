@@ -2,6 +2,7 @@
 // The custom domains of a function.
 import { field } from "../dialog.js";
 import { $, el, fillRows, row, small } from "../dom.js";
+import { mayUseDomains } from "../session.js";
 import { actions, aliasMarks, rowButton, select, textInput } from "./controls.js";
 import { change, current } from "./current.js";
 import { putFunction } from "./routes.js";
@@ -47,7 +48,9 @@ export function showDomains({ domains = [] }) {
 			actions(rowButton("Remove", host, () => remove(domain, host))),
 		);
 	});
-	fillRows($("fn-domains"), rows, "No custom domains.");
+	const advice = mayUseDomains() ? "" : " An administrator can allow domains for your API key.";
+	fillRows($("fn-domains"), rows, `No custom domains.${advice}`);
+	$("fn-add-domain").hidden = !mayUseDomains();
 }
 
 $("fn-add-domain").onclick = add;

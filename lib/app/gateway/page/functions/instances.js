@@ -44,7 +44,8 @@ async function dumpThreads(id) {
 }
 
 /** @param {FunctionInstance} instance */
-function instanceRow({ id, worker, version, state, outdated, age_ms, memory_mb, running, calls }) {
+function instanceRow(instance) {
+	const { id, worker, version, state, outdated, age_ms, memory_mb, calls } = instance;
 	const summary = `${age(age_ms)} · ${memory_mb} MB · ${count(calls, "call")}`;
 	const onclick = () => dumpThreads(id);
 	return row(
@@ -54,7 +55,8 @@ function instanceRow({ id, worker, version, state, outdated, age_ms, memory_mb, 
 		[el("span", TONES[state] ?? "", state), outdated ? small(" outdated") : ""],
 		wide(age(age_ms)),
 		wide(`${memory_mb} MB`),
-		wide(`${running}`),
+		wide(`${instance.running}`),
+		wide(`${instance.streams}`),
 		wide(calls.toLocaleString()),
 		actions(el("button", { ariaLabel: `Threads of instance ${id}`, onclick }, "Threads")),
 	);

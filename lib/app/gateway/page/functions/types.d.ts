@@ -87,6 +87,7 @@ interface PendingRollout extends Record<"id" | "state" | "output", string> {
 }
 
 interface FunctionInstance extends Record<"age_ms" | "memory_mb" | "running" | "calls", number> {
+	streams: number;
 	id: string;
 	worker: NodeId;
 	/** null for the candidate of a new version. */
