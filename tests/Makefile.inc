@@ -63,6 +63,7 @@ system_tests = \
 	tests/integration/reverse_proxies.py \
 	tests/integration/upgrade.sh \
 	tests/integration/api/domains_mixed.py \
+	tests/integration/api/many_websockets.py \
 	tests/integration/api/owners_mixed.sh \
 	tests/integration/api/profiles_mixed.py \
 	tests/integration/servers/rolling_restart.py \

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """W21: streamed calls and WebSockets on a healthy cluster, also with bad input."""
 
-import resource
 import socket
 import subprocess
 import time
@@ -346,20 +345,6 @@ class WebSockets(unittest.TestCase):
             except ConnectionError:
                 pass
         self.assertEqual(server.count("after.calls"), 0)
-
-    def test_pages_load_beside_1000_websockets_with_the_default_limits(self) -> None:
-        _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
-        resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-        f = Function(api.with_new_key("chat", hosting=True), "chat", SERVER, access="public")
-        with ExitStack() as stack:
-            clients = [stack.enter_context(WebSocket(anonymous, f.path + "/ws"))
-                       for _ in range(1000)]
-            for i, websocket in enumerate(clients):
-                websocket.send(b"%d" % i)
-            for i, websocket in enumerate(clients):
-                self.assertEqual(websocket.receive()[1], b"%d" % i)
-            self.assertEqual(anonymous.ok("GET", f.path + "/count?of=websockets").text, "1000")
-        f.await_count("websockets", 0)
 
 
 class Changes(unittest.TestCase):

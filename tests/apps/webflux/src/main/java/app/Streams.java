@@ -41,7 +41,8 @@ class Streams {
 
 	@Bean
 	HandlerMapping echo() {
-		WebSocketHandler echo = socket -> socket.send(socket.receive().map(WebSocketMessage::retain));
+		WebSocketHandler echo =
+				socket -> socket.send(socket.receive().map(WebSocketMessage::retain));
 		return new SimpleUrlHandlerMapping(Map.of("/echo", echo), -1);
 	}
 }
