@@ -413,6 +413,18 @@ START_TEST(only_a_complete_body_looks_complete)
 }
 END_TEST
 
+START_TEST(a_streamed_response_releases_a_buffered_request_body)
+{
+	start(NEVER_MS);
+	call(POST("Content-Length: 2\r\n") "ab");
+	ck_assert_uint_eq(ledger.total[JSL_RESOURCE_CALL_UPLOADS], 2);
+	respond_with_events();
+	ck_assert_uint_eq(ledger.total[JSL_RESOURCE_CALL_UPLOADS], 0);
+	ck_assert_uint_eq(ledger.total[JSL_RESOURCE_UPLOADS], 0);
+	finish();
+}
+END_TEST
+
 START_TEST(a_response_without_a_body_cancels_its_stream)
 {
 	static const int codes[] = {200, 204, 205, 304};
@@ -713,6 +725,7 @@ SUITE_MAIN("http pump", an_eager_body_is_passed_on_as_it_arrives,
 	   a_steady_upload_outlasts_the_timeout,
 	   an_early_response_reaches_a_client_that_still_sends,
 	   the_rest_of_an_unread_body_is_no_request, only_a_complete_body_looks_complete,
+	   a_streamed_response_releases_a_buffered_request_body,
 	   a_response_without_a_body_cancels_its_stream,
 	   a_shortage_shrinks_the_window_and_loses_nothing,
 	   a_reader_may_pause_only_for_idle_ms, a_stalled_reader_loses_its_stream,

@@ -146,7 +146,8 @@ struct jsl_http_call_response {
 /**
  * Respond with a stream of foreign code. The server adds the headers of the framing, or
  * Upgrade and Connection for a 101. It cancels the stream if the method or the status
- * allows no body. Every end but COMPLETE aborts the connection.
+ * allows no body. Every end but COMPLETE aborts the connection. A buffered body of the
+ * request is freed.
  *
  * on_end is called exactly once, unless the handler calls jsl_http_abort() before.
  * Returns false if the server has refused an event stream for a lack of STREAMS instead:

@@ -18,6 +18,15 @@
 /* Smaller pieces are copied, so that one write sends several of them. */
 #define BATCH_BYTES (32u << 10)
 
+/* The call cannot run again, and its response may last for hours. */
+static void release_buffered_body(struct jsl_http_req *req)
+{
+	if (req->upload.is_stream)
+		return;
+	jsl_http_drop_body(req);
+	jsl_charge_release(&req->conn->call_upload);
+}
+
 bool jsl_http_reply_call_stream(struct jsl_http_req *req,
 				const struct jsl_http_call_response *response)
 {
@@ -33,6 +42,7 @@ bool jsl_http_reply_call_stream(struct jsl_http_req *req,
 	if (code < 300)
 		jsl_http__invite_body(req);
 	jsl_stream_unref(jsl_steal(&req->upload.stream));
+	release_buffered_body(req);
 	jsl_http_stream_await(req);
 	jsl_http_reply_stream(req, code, NULL, code == 205 ? 0 : response->len, NULL);
 	*p = (struct jsl_http__pump){
