@@ -413,6 +413,24 @@ START_TEST(only_a_complete_body_looks_complete)
 }
 END_TEST
 
+/* Some clients take the "0" of a probe for the last chunk if a FIN follows it. */
+START_TEST(a_body_that_is_cut_after_a_probe_ends_with_a_reset)
+{
+	start(NEVER_MS);
+	for (int fails = 0; fails < 2; fails++) {
+		call(GET(""));
+		respond(200, UNKNOWN);
+		write_text("ab");
+		shutdown(c.fd, SHUT_WR);
+		RUN_UNTIL(s.base, has_heard("ab\r\n0"));
+		jsl_stream_close(jsl_steal(&response), fails ? -EIO : 0);
+		client_hear(&c, 0);
+		ck_assert(!c.late && c.reset == fails);
+	}
+	finish();
+}
+END_TEST
+
 START_TEST(a_streamed_response_releases_a_buffered_request_body)
 {
 	start(NEVER_MS);
@@ -725,6 +743,7 @@ SUITE_MAIN("http pump", an_eager_body_is_passed_on_as_it_arrives,
 	   a_steady_upload_outlasts_the_timeout,
 	   an_early_response_reaches_a_client_that_still_sends,
 	   the_rest_of_an_unread_body_is_no_request, only_a_complete_body_looks_complete,
+	   a_body_that_is_cut_after_a_probe_ends_with_a_reset,
 	   a_streamed_response_releases_a_buffered_request_body,
 	   a_response_without_a_body_cancels_its_stream,
 	   a_shortage_shrinks_the_window_and_loses_nothing,

@@ -329,7 +329,7 @@ static void end_request(struct jsl_http__conn *c)
 	bool keep_alive = c->req.keep_alive && !c->dismissed;
 	bool sends_more = c->req.ends_early || evbuffer_get_length(c->in) > 0;
 
-	if (c->req.ends_by_close)
+	if (c->req.ends_by_close || c->req.pump.on_end != NULL)
 		jsl_http__reset_on_close(c, false);
 	reset(c);
 	if (!keep_alive && sends_more && !c->eof)

@@ -57,6 +57,9 @@ bool jsl_http_reply_call_stream(struct jsl_http_req *req,
 						    .left = UINT64_MAX};
 	else if (!req->has_content || code == 205)
 		return true;
+	/* HttpURLConnection accepts a FIN before the announced length as the end. */
+	if (p->has_length && req->conn->service != NULL)
+		jsl_http__reset_on_close(req->conn, true);
 	p->stream = jsl_stream_ref(response->stream);
 	jsl_stream_set_window(p->stream, p->window.size);
 	jsl_stream_on_readable(p->stream, jsl_http__on_stream, req->conn);

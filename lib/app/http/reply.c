@@ -240,6 +240,9 @@ void jsl_http__add_probe(struct jsl_http_req *req)
 	check(req, evbuffer_add(req->conn->out,
 				req->streams ? "0" : &PROTOCOL[req->probes], 1));
 	req->probes++;
+	/* Some clients take a zero for the last chunk if a FIN follows it. */
+	if (req->pump.on_end != NULL)
+		jsl_http__reset_on_close(req->conn, true);
 }
 
 /* Public files and small answers are bounded by the number of connections. */

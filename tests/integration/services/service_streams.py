@@ -45,6 +45,10 @@ class Streams(unittest.TestCase):
                              f"GET {path} HTTP/1.0\r\n\r\n")
         self.assertIn("reset", failure["trace"])
 
+    def test_a_cut_body_with_a_length_fails_in_http_url_connection(self) -> None:
+        path = f"/download?bytes={1 << 20}&length={2 << 20}&end=throw"
+        self.assertRaises((IncompleteRead, ConnectionError), api.send, "GET", PIPE + path)
+
     def test_websocket(self) -> None:
         echo = api.ok("POST", "/fn/shop/websocket?ws://feed.jsl.internal/ws", "hello")
         self.assertEqual(echo.text, "hello")
