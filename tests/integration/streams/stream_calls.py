@@ -6,7 +6,7 @@ import socket
 import subprocess
 import time
 import unittest
-from contextlib import ExitStack, closing
+from contextlib import closing
 from typing import Iterator
 from urllib.parse import urlencode
 
