@@ -63,7 +63,7 @@ struct jsl_runner__side {
 };
 
 /** Takes the place of the server's socket in a connection to a service. */
-struct jsl_runner__streams {
+struct jsl_runner__service_streams {
 	bool is_opening;
 	void *handle;			  /* of open_service, while it is opening */
 	struct jsl_stream_writer *output; /* from the program; NULL: ended */
@@ -76,7 +76,7 @@ struct jsl_runner__connection {
 	struct jsl_runner__relay *relay;
 	struct jsl_runner__gate *gate;
 	struct jsl_runner__side program, server;
-	struct jsl_runner__streams streams;
+	struct jsl_runner__service_streams streams;
 	struct event timer; /* of the part that has the connection */
 	struct jsl_runner__asker asker;
 	struct jsl_addr addrs[JSL_IO_FOUND_MAX]; /* they have passed the check */

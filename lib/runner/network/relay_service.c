@@ -71,7 +71,7 @@ static int write_input(struct jsl_runner__connection *c)
 /* Frees @c after @err or the end of both directions, or else waits for its socket. */
 static void settle(struct jsl_runner__connection *c, int err)
 {
-	const struct jsl_runner__streams *s = &c->streams;
+	const struct jsl_runner__service_streams *s = &c->streams;
 	int room = s->output != NULL ? jsl_stream_room(s->output) : -EPIPE;
 	uint32_t in = room > 0 ? EPOLLIN : 0, out = s->is_held ? EPOLLOUT : 0;
 
