@@ -379,17 +379,19 @@ static const struct {
 	uint64_t len;
 	int err;
 	enum jsl_http_end end;
-	const char *body; /* NULL: the connection is reset */
+	const char *body;
+	bool reset;
 } bodies[] = {
-	{GET(""), UNKNOWN, 0, JSL_HTTP_END_COMPLETE, "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n"},
-	{GET(""), UNKNOWN, -EIO, JSL_HTTP_END_FAILED, "2\r\nab\r\n1\r\nc\r\n"},
-	{GET(""), 3, 0, JSL_HTTP_END_COMPLETE, "abc"},
-	{GET(""), 3, -EIO, JSL_HTTP_END_FAILED, "ab"},
-	{GET(""), 2, 0, JSL_HTTP_END_LENGTH, "a"},
-	{GET(""), 4, 0, JSL_HTTP_END_LENGTH, "abc"},
-	{OLD_GET, 3, 0, JSL_HTTP_END_COMPLETE, "abc"},
-	{OLD_GET, UNKNOWN, 0, JSL_HTTP_END_COMPLETE, "abc"},
-	{OLD_GET, UNKNOWN, -EIO, JSL_HTTP_END_FAILED, NULL},
+	{GET(""), UNKNOWN, 0, JSL_HTTP_END_COMPLETE, "2\r\nab\r\n1\r\nc\r\n0\r\n\r\n",
+	 false},
+	{GET(""), UNKNOWN, -EIO, JSL_HTTP_END_FAILED, "2\r\nab\r\n1\r\nc\r\n", false},
+	{GET(""), 3, 0, JSL_HTTP_END_COMPLETE, "abc", false},
+	{GET(""), 3, -EIO, JSL_HTTP_END_FAILED, "ab", true},
+	{GET(""), 2, 0, JSL_HTTP_END_LENGTH, "a", true},
+	{GET(""), 4, 0, JSL_HTTP_END_LENGTH, "abc", true},
+	{OLD_GET, 3, 0, JSL_HTTP_END_COMPLETE, "abc", false},
+	{OLD_GET, UNKNOWN, 0, JSL_HTTP_END_COMPLETE, "abc", false},
+	{OLD_GET, UNKNOWN, -EIO, JSL_HTTP_END_FAILED, "abc", true},
 };
 
 START_TEST(only_a_complete_body_looks_complete)
@@ -405,9 +407,8 @@ START_TEST(only_a_complete_body_looks_complete)
 		if (s.end == JSL_HTTP_END_COMPLETE)
 			shutdown(c.fd, SHUT_WR);
 		client_hear(&c, 0);
-		ck_assert(!c.late && c.reset == (bodies[i].body == NULL));
-		if (bodies[i].body != NULL)
-			ck_assert_str_eq(client_body(&c), bodies[i].body);
+		ck_assert(!c.late && c.reset == bodies[i].reset);
+		ck_assert_str_eq(client_body(&c), bodies[i].body);
 	}
 	finish();
 }

@@ -58,7 +58,7 @@ bool jsl_http_reply_call_stream(struct jsl_http_req *req,
 	else if (!req->has_content || code == 205)
 		return true;
 	/* HttpURLConnection accepts a FIN before the announced length as the end. */
-	if (p->has_length && req->conn->service != NULL)
+	if (p->has_length)
 		jsl_http__reset_on_close(req->conn, true);
 	p->stream = jsl_stream_ref(response->stream);
 	jsl_stream_set_window(p->stream, p->window.size);
