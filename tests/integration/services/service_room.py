@@ -20,6 +20,7 @@ class Room(unittest.TestCase):
         cluster.stop()
         cluster.peers[0].prefix = ["taskset", "--cpu-list", str(min(os.sched_getaffinity(0)))]
         cluster.start()
+        self.assertEqual(200, self.api.retry("GET", "/readyz?for=functions").status)
 
     def assert_the_caller_stays(self) -> None:
         self.assertRegex(call(self.api, "shop", "stock"), "^200 ")
