@@ -191,8 +191,7 @@ static bool check_kind(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse(
 			s, w, STORE__CODE__BAD_REQUEST,
 			"max_streams: only a server has this field; each stream of a "
-			"handler "
-			"needs a thread, so raise concurrency (--concurrency) instead");
+			"handler needs a thread, so raise concurrency (--concurrency)");
 	return !w->replied;
 }
 
