@@ -18,6 +18,7 @@ struct jsl_version_settings jsl_version_settings_of(const Store__Endpoint *e)
 		.rollout = e->rollout,
 		.owner = e->owner,
 		.owner_instances = e->owner_instances,
+		.owner_sleeping = e->owner_sleeping,
 		.owner_share = e->owner_share,
 		.jdk = e->jdk,
 		.needs = e->needs,

@@ -22,6 +22,7 @@ struct jsl_version_settings {
 
 	uint64_t owner;
 	uint32_t owner_instances; /* the maximum on each worker; 0: no limit */
+	uint32_t owner_sleeping;  /* likewise, for sleeping and frozen instances */
 	uint32_t owner_share;	  /* its weight when memory is short; 0 counts as 1 */
 
 	/* These select the workers. The JDK never changes. */

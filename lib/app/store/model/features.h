@@ -32,6 +32,8 @@
 #define JSL_FEATURE_STREAMS UINT64_C(512)
 /* The worker knows jsl_spec.services, or the gateway serves their connections (W22). */
 #define JSL_FEATURE_SERVICES UINT64_C(1024)
+/* The worker honours `hibernate`, at least by freezing an idle instance. */
+#define JSL_FEATURE_HIBERNATION UINT64_C(2048)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 

@@ -71,6 +71,7 @@ static void describe_owner(Store__Endpoint *e, const struct jsl_state_owner *own
 	e->owner_calls = admin ? UINT32_MAX : owner->key->calls;
 	e->owner_share = owner->key->share;
 	JSL_STORE_SET(e, owner_streams, admin ? UINT32_MAX : owner->key->streams);
+	JSL_STORE_SET(e, owner_sleeping, admin ? UINT32_MAX : owner->key->sleeping);
 	JSL_STORE_SET(e, owner_hosting, jsl_endpoint_has_hosting(owner));
 }
 
