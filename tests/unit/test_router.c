@@ -136,6 +136,9 @@ START_TEST(an_answer_keeps_its_fields)
 		.ready = 2,
 		.healthy = 1,
 		.startup_ms = 7,
+		.sleeping = 8,
+		.woken = true,
+		.wake_us = 9,
 		.queue_us = 4,
 		.start_us = 5,
 		.result = {.status = JSL_STATUS_EXCEPTION,
@@ -149,6 +152,7 @@ START_TEST(an_answer_keeps_its_fields)
 	ck_assert_int_eq(jsl_message_answer_decode(blob, &m), 0);
 	ck_assert(m.kind == in.kind && m.cold && m.instances == 2 && m.room == 3);
 	ck_assert(m.ready == 2 && m.healthy == 1 && m.startup_ms == 7);
+	ck_assert(m.sleeping == 8 && m.woken && m.wake_us == 9);
 	ck_assert(m.queue_us == 4 && m.start_us == 5 && m.result.run_us == 6);
 	ck_assert_int_eq(m.result.status, JSL_STATUS_EXCEPTION);
 	ck_assert_str_eq(m.result.message, "threw");
@@ -188,6 +192,7 @@ START_TEST(the_messages_of_0_3_are_understood)
 	blob = with_short_head(blob, 44);
 	ck_assert_int_eq(jsl_message_answer_decode(blob, &answer), 0);
 	ck_assert(answer.ready == 2 && answer.healthy == 2 && answer.startup_ms == 0);
+	ck_assert(answer.sleeping == 0 && !answer.woken && answer.wake_us == 0);
 	jsl_blob_unref(blob);
 }
 END_TEST

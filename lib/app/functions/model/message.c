@@ -9,7 +9,8 @@
  *	        request id, method, target, headers, body
  *	probe:  kind 1, head 1, number 8, rollout 8, wanted 4, part 4
  *	answer: kind 1, head 1, refusal 1, cold 1, status 4, code 4, instances 4, room 4,
- *	        queue_us 8, start_us 8, run_us 8 | ready 4, healthy 4, startup_ms 4;
+ *	        queue_us 8, start_us 8, run_us 8 | ready 4, healthy 4, startup_ms 4,
+ *	        sleeping 4, woken 1, wake_us 8;
  *	        message, detail, headers, body
  *
  * The heads that nodes of 0.3 send end at the bar.
@@ -31,7 +32,7 @@
 #define CALL_HEAD	41
 #define PROBE_HEAD	26
 #define ANSWER_HEAD_0_3 44
-#define ANSWER_HEAD	56
+#define ANSWER_HEAD	69
 #define LENGTH		4 /* bytes before each field */
 
 unsigned jsl_message_kind(const struct jsl_blob *request)
@@ -176,6 +177,9 @@ int jsl_message_answer_encode(const struct jsl_message_answer *answer,
 	p = put32(p, answer->ready);
 	p = put32(p, answer->healthy);
 	p = put32(p, answer->startup_ms);
+	p = put32(p, answer->sleeping);
+	p = put8(p, answer->woken);
+	p = put64(p, answer->wake_us);
 	return assemble((struct jsl_bytes){head, (size_t)(p - head)}, fields,
 			JSL_COUNT(fields), ret_reply);
 }
@@ -339,6 +343,9 @@ int jsl_message_answer_decode(const struct jsl_blob *reply,
 		m.ready = get32(&r);
 		m.healthy = get32(&r);
 		m.startup_ms = get32(&r);
+		m.sleeping = get32(&r);
+		m.woken = get8(&r) != 0;
+		m.wake_us = get64(&r);
 	} else {
 		m.ready = m.healthy = m.instances;
 	}

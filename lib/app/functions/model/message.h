@@ -104,14 +104,17 @@ struct jsl_message_answer {
 	enum jsl_answer_kind kind;
 	enum jsl_refusal refusal; /* REFUSED; else 0 */
 	bool cold;		  /* the call waited for the start of its instance */
-	/* The version's instances on this worker that take calls or are starting. */
+	bool woken;		  /* the call waited for its instance to wake */
+	/* The version's instances on this worker that take calls, start or wake. */
 	uint32_t instances;
 	uint32_t room;	     /* their free places that no waiting call will take */
 	uint32_t ready;	     /* the instances that have finished their start */
 	uint32_t healthy;    /* the ready instances whose health check passes */
+	uint32_t sleeping;   /* instances from hibernating until they are awake (W26) */
 	uint32_t startup_ms; /* the duration of the last start; 0: unknown */
-	uint64_t queue_us;   /* the wait for a place, without start_us */
+	uint64_t queue_us;   /* the wait for a place, without start_us and wake_us */
 	uint64_t start_us;   /* the wait for the start of the instance */
+	uint64_t wake_us;    /* the wait for the instance to wake */
 	/*
 	 * Its run_us is set for every call that ran. A message or detail of NULL arrives
 	 * as "", and `started` does not travel. The gateway checks the code and the text
