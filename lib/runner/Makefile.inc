@@ -12,6 +12,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/files/collect.c %D%/files/collect.h \
 	%D%/files/feed.c %D%/files/feed.h \
 	%D%/files/files.c %D%/files/files.h \
+	%D%/files/image.h \
 	%D%/files/spool.c %D%/files/spool.h \
 	%D%/files/stage.c %D%/files/stage.h \
 	%D%/files/tempdir.c %D%/files/tempdir.h \
