@@ -21,6 +21,11 @@
  *
  * To cancel such a call, release the response's stream or fail the request's.
  *
+ * An idle instance can hibernate: its JVM is stopped, and its memory moves into an
+ * encrypted image on disk. on_end may come at any point of this sequence:
+ *
+ *	hibernate -> on_asleep -> wake -> on_awake
+ *
  * An instance belongs to the thread of its runner. Callbacks come from the loop, never
  * from inside a call. They may call any function of the runner and its instances.
  */
@@ -125,6 +130,17 @@ enum jsl_instance_stream {
 	JSL_INSTANCE_NOTE /**< A remark of the runner, such as on dropped output. */
 };
 
+/** The outcome of jsl_instance_hibernate(). Later versions may add fields at the end. */
+struct jsl_sleep_info {
+	/** The size of the image. 0: the instance is only frozen, and keeps its memory.
+	 */
+	uint64_t image_bytes;
+	uint64_t duration_us; /**< Time since jsl_instance_hibernate(), in µs. */
+	const char *why; /**< Why there is no image, in one line (borrowed), or "". */
+	/** There is no image, but a higher limit or a later attempt may succeed. */
+	bool may_retry;
+};
+
 /** The options of an instance. Start from JSL_INSTANCE_OPTS_INIT. */
 struct jsl_instance_opts {
 	size_t size; /**< Set by JSL_INSTANCE_OPTS_INIT. */
@@ -206,6 +222,21 @@ struct jsl_instance_opts {
 	 * and any other response keeps its place and its wall_ms.
 	 */
 	uint64_t max_streams;
+	/**
+	 * Not 0: allow jsl_instance_hibernate(). Such an instance never gets a JVM that
+	 * was started in advance.
+	 */
+	uint64_t hibernate;
+	/**
+	 * The instance is sleeping or frozen, and jsl_instance_memory() is up to date.
+	 * info is borrowed for the call. May be NULL.
+	 */
+	void (*on_asleep)(void *arg, const struct jsl_sleep_info *info);
+	/**
+	 * The instance takes calls again after jsl_instance_wake(), and
+	 * jsl_instance_memory() is up to date. May be NULL.
+	 */
+	void (*on_awake)(void *arg);
 };
 
 /** Default options. Set spec and the callbacks as well. */
@@ -250,8 +281,8 @@ JSL_API void jsl_instance_free(struct jsl_instance *i);
  * @param call the call (copied)
  * @param tag  passed to on_answer
  * @return 0, or an error, and then on_answer is not called:
- *  - -EAGAIN: the instance is not ready yet, or has no room for another call or
- * handshake;
+ *  - -EAGAIN: the instance is not ready or not awake yet, or has no room for another
+ *    call or handshake;
  *  - -ESHUTDOWN: it drains or has ended; the callback that says so may still be due;
  *  - -EINVAL: method or target is missing, the headers are not pairs, or the stream and
  *    the flags do not suit the call;
@@ -268,9 +299,52 @@ JSL_API int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *cal
  * of a ready instance have jsl_spec.shutdown_ms. Calling this again, or after on_end,
  * does nothing.
  *
+ * An instance that hibernates is woken for its hooks, so it needs its memory again.
+ * Neither on_asleep nor on_awake follows.
+ *
  * @param i the instance
  */
 JSL_API void jsl_instance_stop(struct jsl_instance *i);
+
+/**
+ * Terminates an instance in any state, without waking it and without shutdown hooks. Its
+ * calls end with JSL_STATUS_CANCELLED, and on_end follows as after jsl_instance_stop().
+ * Calling this again, or after on_end, does nothing.
+ *
+ * @param i the instance
+ */
+JSL_API void jsl_instance_kill(struct jsl_instance *i);
+
+/**
+ * Lets an idle instance hibernate, and then calls on_asleep. The JVM collects garbage and
+ * is stopped, its outbound connections are reset, and its memory moves into an image.
+ * Timers and health checks pause. If the image cannot be written, the instance stays
+ * frozen, and calling this again makes another attempt.
+ *
+ * An instance that cannot hibernate, for example because it has a child process, stops
+ * normally: on_log gets a note with the reason, and on_draining and on_end follow with
+ * JSL_STATUS_OK.
+ *
+ * @param i               the instance
+ * @param max_image_bytes the size limit of the image; 0: only freeze the instance
+ * @return 0, or an error, and then on_asleep is not called:
+ *  - -EINVAL: jsl_instance_opts.hibernate is not set;
+ *  - -EAGAIN: the instance is not ready yet, or on_awake is still due;
+ *  - -EBUSY: it has calls or streams;
+ *  - -EALREADY: it has an image, or on_asleep is still due;
+ *  - -ESHUTDOWN: it drains or has ended
+ */
+JSL_API int jsl_instance_hibernate(struct jsl_instance *i, uint64_t max_image_bytes);
+
+/**
+ * Wakes an instance at any time after jsl_instance_hibernate(). A hibernation that has
+ * not released any memory yet is cancelled. on_awake follows, or on_end if the memory
+ * cannot be restored. on_asleep is no longer called.
+ *
+ * @param i the instance
+ * @return 0; -EALREADY: it is awake or waking; -ESHUTDOWN: it drains or has ended
+ */
+JSL_API int jsl_instance_wake(struct jsl_instance *i);
 
 /**
  * Ends all streamed calls of an instance with JSL_STATUS_CANCELLED, and also those that
@@ -328,7 +402,7 @@ JSL_API const char *jsl_instance_warning(const struct jsl_instance *i);
 
 /**
  * Requests a thread dump in the format of jstack, which includes deadlocks. The instance
- * may be starting, frozen, busy or stopping. Requests that overlap share one dump.
+ * may be starting, idle, busy or stopping. Requests that overlap share one dump.
  *
  * @param i    the instance
  * @param done called once, before on_end, unless the instance or its runner is freed
@@ -339,6 +413,7 @@ JSL_API const char *jsl_instance_warning(const struct jsl_instance *i);
  * @return 0, or an error, and then done is not called:
  *  - -EAGAIN: the instance has no JVM yet;
  *  - -ESHUTDOWN: its JVM has ended;
+ *  - -EHOSTDOWN: it hibernates, and a thread dump does not wake it;
  *  - -EBUSY: too many requests are waiting;
  *  - -ENOMEM
  */

@@ -294,6 +294,15 @@ struct jsl_runner_opts {
 	/** Ends an open_service that has no result yet. Required with open_service. */
 	void (*cancel_service)(void *arg, void *handle);
 	void *service_arg; /**< Passed to both; borrowed, must outlive the runner. */
+	/**
+	 * An existing directory on a disk, for the images of sleeping instances (copied).
+	 * The images have no names, so runners may share it. NULL: instances that
+	 * hibernate are only frozen. The runner expects jsl-pager and jsl-twin.so in the
+	 * directory of box.
+	 */
+	const char *hibernation_dir;
+	uint64_t
+		hibernation_reserve_mb; /**< Disk space that images leave free, in MiB. */
 };
 
 /**
