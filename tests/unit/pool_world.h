@@ -167,6 +167,8 @@ static void carry_out(const struct jsl_pool_action *a)
 	case JSL_POOL_CUT: cut_streams(a); break;
 	case JSL_POOL_START: start_jvm(a); break;
 	case JSL_POOL_REPORT: v->report = jsl_pool_report(w.pool, a->number); break;
+	case JSL_POOL_HIBERNATE:
+	case JSL_POOL_WAKE: break; /* max_sleeping is 0 */
 	case JSL_POOL_FORGET:
 		if (!jsl_pool_is_candidate(a->number))
 			v->code_at = NEVER;

@@ -290,6 +290,8 @@ void worker_act(struct world *w, struct node *n)
 			rollout_of(w, a.number)->states[n->index] =
 				jsl_pool_report(n->pool, a.number).state;
 			break;
+		case JSL_POOL_HIBERNATE:
+		case JSL_POOL_WAKE: break; /* max_sleeping is 0 */
 		case JSL_POOL_FORGET:
 			if (!jsl_pool_is_candidate(a.number))
 				n->failed_us[a.number] = 0;

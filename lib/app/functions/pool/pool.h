@@ -4,7 +4,7 @@
 
 /*
  * The instances of one worker, and the calls that wait for them (W2, W3, W8, W9, W14,
- * W15, W20). This is a core: it has no I/O and no clock.
+ * W15, W20, W25). This is a core: it has no I/O and no clock.
  *
  * The caller reports an event, and then takes actions from jsl_pool_next() until there is
  * none. It may report further events between two actions. At jsl_pool_deadline() it calls
@@ -37,6 +37,10 @@ struct jsl_pool_opts {
 	/* W20: the time that streams get at an instance that has to stop. */
 	uint64_t drain_us;
 	uint64_t replaced_drain_us; /* if it is replaced, and delays no other instance */
+	/* W25: the limits of hibernation. */
+	uint64_t hibernation_bytes; /* of all images; 0: instances only freeze */
+	uint32_t max_sleeping;	    /* including frozen instances; 0: none hibernates */
+	uint64_t max_sleep_us;
 	uint64_t seed;
 };
 
@@ -74,8 +78,10 @@ struct jsl_pool_call {
 
 	/* Set by the pool, for RUN and REJECT. */
 	bool cold;	   /* it has waited for the start of its instance */
-	uint64_t queue_us; /* the time that it has waited, without start_us */
+	bool woken;	   /* it has waited for its instance to wake; never with `cold` */
+	uint64_t queue_us; /* the time that it has waited, without the next two */
 	uint64_t start_us; /* the time that it has waited for that start */
+	uint64_t wake_us;  /* the time that it has waited for that wake */
 
 	/* Private. */
 	struct jsl_list link;
@@ -98,6 +104,9 @@ enum jsl_pool_stop {
 	JSL_POOL_STOP_WORKER,	 /* after jsl_pool_stop() */
 	JSL_POOL_STOP_UNHEALTHY, /* or degraded (W15) */
 	JSL_POOL_STOP_ABORTED,	 /* a candidate whose rollout has ended (W14) */
+	JSL_POOL_STOP_EXPIRED,	 /* it has slept for max_sleep_us (W25) */
+	JSL_POOL_STOP_NO_DISK,	 /* its image is evicted, for hibernation_bytes */
+	JSL_POOL_STOP_SLEEPERS,	 /* for max_sleeping, or its key's owner_sleeping */
 	JSL_POOL_STOP_END,
 };
 
@@ -118,6 +127,10 @@ enum jsl_pool_action_kind {
 	JSL_POOL_CUT, /* close the streams of .instance, and its later ones, for .cut */
 	JSL_POOL_FORGET, /* the version is dropped: drop its code and its fetch */
 	JSL_POOL_REPORT, /* send jsl_pool_report() of this candidate to the leader */
+	/* .instance is idle, or frozen; then jsl_pool_asleep(), unless a WAKE comes first
+	 */
+	JSL_POOL_HIBERNATE,
+	JSL_POOL_WAKE, /* at any time after a HIBERNATE; then jsl_pool_awake() */
 };
 
 struct jsl_pool_action {
@@ -128,14 +141,20 @@ struct jsl_pool_action {
 	enum jsl_pool_rejection rejection;
 	enum jsl_pool_stop stop;
 	enum jsl_pool_cut cut;
+	/* Of a STOP: kill it without a wake, for which no memory is reserved. */
+	bool discard;
+	/* Of a HIBERNATE. */
+	uint64_t image_bytes; /* the limit of the image's size; 0: only freeze */
+	bool early; /* before idle_ms, because memory or its key's quota is short */
 };
 
 /** Of one version, for the answers. */
 struct jsl_pool_room {
-	uint32_t instances;  /* that take calls or are starting */
+	uint32_t instances;  /* that take calls, are starting or are waking */
 	uint32_t places;     /* free in them, less the waiting calls */
 	uint32_t ready;	     /* those instances that have started */
 	uint32_t healthy;    /* ready, and neither unhealthy nor degraded */
+	uint32_t sleeping;   /* hibernating, sleeping, frozen or waking */
 	uint32_t startup_ms; /* the duration of the last start */
 };
 
@@ -146,6 +165,10 @@ enum jsl_pool_instance_state {
 	JSL_POOL_IS_BUSY,
 	JSL_POOL_IS_UNHEALTHY, /* or degraded */
 	JSL_POOL_IS_STOPPING,
+	JSL_POOL_IS_HIBERNATING,
+	JSL_POOL_IS_SLEEPING, /* it has an image */
+	JSL_POOL_IS_FROZEN,   /* it has no image, and keeps its memory */
+	JSL_POOL_IS_WAKING,
 };
 
 struct jsl_pool_instance_info {
@@ -156,6 +179,9 @@ struct jsl_pool_instance_info {
 	uint32_t streams; /* calls with a stream, with or without a place */
 	uint64_t calls;	  /* that have ended */
 	uint64_t bytes;
+	uint64_t image_bytes;	      /* while it is sleeping */
+	uint64_t asleep_since_us;     /* while it is sleeping or frozen */
+	uint64_t wakes, last_wake_us; /* their number, and the duration of the last one */
 };
 
 struct jsl_pool_version_info {
@@ -190,9 +216,11 @@ struct jsl_pool_report {
 };
 
 struct jsl_pool_stats {
-	uint32_t starting, busy, idle, ending; /* instances */
-	uint32_t running, waiting, streams;    /* calls */
-	uint64_t memory_bytes;		       /* used, or reserved for starts */
+	uint32_t starting, busy, idle, ending;		/* instances */
+	uint32_t hibernating, sleeping, frozen, waking; /* further instances */
+	uint32_t running, waiting, streams;		/* calls */
+	uint64_t memory_bytes; /* used, or reserved for starts and wakes */
+	uint64_t image_bytes;  /* of complete images */
 };
 
 /** Returns NULL without memory. */
@@ -323,6 +351,26 @@ void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
  */
 void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
 		    bool unable);
+
+/* ---- hibernation (W25) ---- */
+
+/** The outcome of a HIBERNATE. */
+struct jsl_pool_sleep {
+	uint64_t image_bytes; /* 0: the instance is only frozen */
+	uint64_t bytes;	      /* the memory that it still uses */
+	bool may_retry;	      /* there is no image, but a later attempt may succeed */
+};
+
+/*
+ * A STOP may come in each phase, and then the next three events are ignored. Report a
+ * failed hibernation or wake with jsl_pool_ended(), which is no failed start. From the
+ * HIBERNATE until jsl_pool_awake(), the pool ignores jsl_pool_measured().
+ */
+void jsl_pool_asleep(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
+		     const struct jsl_pool_sleep *sleep);
+void jsl_pool_awake(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
+/** @i can neither sleep nor freeze. It gets the STOP that the HIBERNATE has replaced. */
+void jsl_pool_cannot_hibernate(struct jsl_pool *p, struct jsl_pool_instance *i);
 
 /* ---- the worker ---- */
 

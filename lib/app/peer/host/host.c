@@ -56,6 +56,8 @@ void host__act(struct host *h, uint64_t now_us)
 		case JSL_POOL_START: host__start(h, now_us, &a); break;
 		case JSL_POOL_STOP: host__stop(&a); break;
 		case JSL_POOL_CUT: host__cut(&a); break;
+		case JSL_POOL_HIBERNATE:
+		case JSL_POOL_WAKE: break; /* max_sleeping is 0 */
 		case JSL_POOL_FORGET: host__forget(h, a.number); break;
 		case JSL_POOL_REPORT: host__report(h, host__version(h, a.number)); break;
 		case JSL_POOL_FETCH:

@@ -18,6 +18,9 @@ static void put_counters(const struct host *h, struct evbuffer *out)
 		[JSL_POOL_STOP_WORKER] = "stopping",
 		[JSL_POOL_STOP_UNHEALTHY] = "unhealthy",
 		[JSL_POOL_STOP_ABORTED] = "aborted",
+		[JSL_POOL_STOP_EXPIRED] = "sleep_expired",
+		[JSL_POOL_STOP_NO_DISK] = "image_evicted",
+		[JSL_POOL_STOP_SLEEPERS] = "sleeping_limit",
 		[HOST_END_START_FAILED] = "start_failed",
 	};
 	static const char *const answers[JSL_ANSWER_LOST] = {
