@@ -6,6 +6,18 @@
  * Messages between the runner and jsl-box, the first process (pid 1) in a box. Each is
  * one struct on a SOCK_SEQPACKET pair that nothing else in the box can reach. Both sides
  * come from the same build.
+ *
+ * Hibernation (W24)
+ *
+ * SUSPEND follows the agent's frame PREPARED. It stops all processes, also the twin, and
+ * may be repeated until DROP. DROP lets the twin free the pages that are in the image.
+ * RESUME ends the twin if it still exists, and continues java. It is valid at any time,
+ * but after DROP only when DROPPED has arrived and all pages have been restored. A
+ * SUSPEND that RESUME overtakes gets no response. The gauge of the memory is up to date
+ * at each response. FREEZE and THAW have no effect between SUSPEND and RESUME.
+ *
+ * If the drop fails, or if java continues before RESUME, jsl-box kills java. EXITED then
+ * replaces the response.
  */
 
 #include <assert.h>
@@ -30,7 +42,8 @@ enum {
 	/* only for an application: two more files for /etc, and its variables */
 	JSL_BOX_FD_PASSWD = 13,
 	JSL_BOX_FD_GROUP = 14,
-	JSL_BOX_FD_ENVIRONMENT = 15 /* NAME=VALUE, each with a NUL */
+	JSL_BOX_FD_ENVIRONMENT = 15, /* NAME=VALUE, each with a NUL */
+	JSL_BOX_FD_TWIN = 16 /* only with JSL_BOX_TWIN: jsl-twin.so, read by bwrap */
 };
 
 #define JSL_BOX_FEED	 "feed"		 /* the mode of runner/files/feed.h */
@@ -50,6 +63,7 @@ enum {
 #define JSL_BOX_LISTEN	"listen=" /* with sockets; and then "ADDRESS:PORT" of IPv4 */
 
 #define JSL_BOX_APPLICATION "application" /* see box_opts.application */
+#define JSL_BOX_TWIN	    "twin"	  /* only for a sandbox: java loads jsl-twin.so */
 #define JSL_BOX_OPEN_FILES  "files="	  /* and the limit, if it is known at the start */
 
 #define JSL_BOX_VARIABLES_MAX 64
@@ -79,6 +93,9 @@ enum jsl_box_type {
 	JSL_BOX_DUMP_THREADS,  /* java prints its threads to stdout */
 	JSL_BOX_COLLECT,       /* it has a file in memory with names, each with a NUL */
 	JSL_BOX_WATCHER, /* the response to WANTS_WATCHER; err is 0 if it is granted */
+	JSL_BOX_SUSPEND, /* the response is SUSPENDED */
+	JSL_BOX_DROP,	 /* it has a file in memory with an array of jsl_box_range */
+	JSL_BOX_RESUME,	 /* the response is RESUMED */
 	/* from jsl-box */
 	JSL_BOX_LISTENING,     /* it has a descriptor for each JSL_BOX_LISTEN, in order */
 	JSL_BOX_STARTED,       /* every layer is set up; java starts now */
@@ -87,6 +104,9 @@ enum jsl_box_type {
 	JSL_BOX_WRITTEN,       /* the classes are in their directory, or err is set */
 	JSL_BOX_WANTS_WATCHER, /* an application needs one more inotify instance */
 	JSL_BOX_REACHED,       /* the box has reached a limit; see reached.c */
+	JSL_BOX_SUSPENDED,     /* without an obstacle, it has the descriptors below */
+	JSL_BOX_DROPPED,       /* the memory is free, and the twin has exited */
+	JSL_BOX_RESUMED,
 	JSL_BOX_EXITED /* the last message; it has a descriptor for each FOUND_FILE */
 };
 
@@ -97,6 +117,34 @@ enum {
 	JSL_BOX_SERVE_FDS
 };
 
+/* The descriptors that come with SUSPENDED: these files of java in /proc. */
+enum {
+	JSL_BOX_PROC_MEM, /* for reading and writing */
+	JSL_BOX_PROC_PAGEMAP,
+	JSL_BOX_PROC_MAPS,
+	JSL_BOX_PROC_FDS
+};
+
+/** Why no image can be saved after SUSPEND. */
+enum jsl_box_obstacle {
+	JSL_BOX_OBSTACLE_NONE,
+	/* The instance may stay frozen. */
+	JSL_BOX_OBSTACLE_NO_TWIN,
+	JSL_BOX_OBSTACLE_ACCESS, /* jsl-box cannot examine java's memory; err is set */
+	/* The instance cannot hibernate, and needs RESUME or KILL. */
+	JSL_BOX_OBSTACLE_CHILD,	 /* the function has a child process */
+	JSL_BOX_OBSTACLE_RUNNING /* a thread has not stopped in JSL_BOX_SUSPEND_MS */
+};
+
+#define JSL_BOX_SUSPEND_MS 5000
+#define JSL_BOX_DROP_MS	   10000
+
+/** Whole pages of java's address space. */
+struct jsl_box_range {
+	uint64_t start;
+	uint64_t length; /* in bytes */
+};
+
 /** The limit for which jsl-box killed the JVM. */
 enum jsl_box_hit {
 	JSL_BOX_HIT_NONE,
@@ -104,7 +152,9 @@ enum jsl_box_hit {
 	JSL_BOX_HIT_MEMORY,
 	JSL_BOX_HIT_FROZEN, /* a frozen instance used CPU time */
 	JSL_BOX_HIT_SOCKETS,
-	JSL_BOX_HIT_LOCKS
+	JSL_BOX_HIT_LOCKS,
+	JSL_BOX_HIT_CONTINUED, /* java ran between SUSPENDED and RESUME */
+	JSL_BOX_HIT_TWIN /* it exceeded its time, or left memory or a process behind */
 };
 
 /** The limits at which a system call fails, while the application keeps running. */
@@ -162,13 +212,14 @@ enum jsl_box_found {
 
 struct jsl_box_message {
 	uint32_t type;
-	int32_t err;			    /* FAILED, WRITTEN, WATCHER: errno */
-	int32_t wait_status;		    /* EXITED: of java, as from waitpid() */
-	uint32_t cpu_ms;		    /* GO, SERVE: limit of CPU time; 0: none */
-	struct jsl_box_room room;	    /* WRITE_CLASSES */
-	struct jsl_box_usage used;	    /* EXITED */
-	uint32_t in_job;		    /* DENIED: after GO */
-	uint32_t limit;			    /* REACHED: enum jsl_box_limit */
+	int32_t err;		   /* FAILED, WRITTEN, WATCHER, SUSPENDED: errno */
+	int32_t wait_status;	   /* EXITED: of java, as from waitpid() */
+	uint32_t cpu_ms;	   /* GO, SERVE: limit of CPU time; 0: none */
+	struct jsl_box_room room;  /* WRITE_CLASSES */
+	struct jsl_box_usage used; /* EXITED */
+	uint32_t in_job;	   /* DENIED: after GO */
+	uint32_t limit;		   /* REACHED: enum jsl_box_limit */
+	uint32_t obstacle;	   /* SUSPENDED: enum jsl_box_obstacle */
 	uint8_t found[JSL_BOX_COLLECT_MAX]; /* EXITED: each an enum jsl_box_found */
 	/*
 	 * NUL-terminated. FAILED: the layer. DENIED: the call. EXITED: the last denied

@@ -56,6 +56,7 @@ struct jsl_runner__host {
 	bool native; /* see jsl_runner_opts */
 	char *bwrap; /* NULL: not installed */
 	char *box;
+	char *twin; /* jsl-twin.so; NULL: hibernating instances are only frozen */
 	char *jar;
 	bool jar_by_path; /* the box's user can reach the jar, as archives require */
 

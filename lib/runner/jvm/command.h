@@ -22,6 +22,17 @@
 	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_RUNNER__JUNIT_JARS +     \
 	      2 * JSL_SPEC_FILES_MAX))
 
+/* Without jsl-twin.so, a hibernating instance is only frozen. */
+#ifndef JSL_HAS_TWIN
+#if defined(__x86_64__) && defined(__LP64__)
+#define JSL_HAS_TWIN 1
+#else
+#define JSL_HAS_TWIN 0
+#endif
+#endif
+
+#define JSL_RUNNER__TWIN_FILE "jsl-twin.so" /* in the directory of jsl-box */
+
 struct jsl_runner__command {
 	char *argv[JSL_RUNNER__ARGS_MAX + 1];
 	size_t n;
@@ -37,6 +48,10 @@ int jsl_runner__command_init(struct jsl_runner__command *c,
 			     const struct jsl_runner__profile *profile);
 /** The agent's argument for a JVM of @kind, for example "compile". Static text. */
 const char *jsl_runner__command_mode(enum jsl_runner__kind kind);
+
+/** True if a JVM of @p loads jsl-twin.so. Its box then needs JSL_BOX_FD_TWIN. */
+bool jsl_runner__command_has_twin(const struct jsl_runner__host *host,
+				  const struct jsl_runner__profile *p);
 
 /** The path of the agent's jar inside the box. Borrowed from @host, or static. */
 const char *jsl_runner__command_jar(const struct jsl_runner__host *host);

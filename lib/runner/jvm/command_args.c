@@ -59,3 +59,10 @@ const char *jsl_runner__command_jar(const struct jsl_runner__host *host)
 {
 	return host->isolation == JSL_ISOLATION_NONE ? host->jar : JAR_IN_BOX;
 }
+
+bool jsl_runner__command_has_twin(const struct jsl_runner__host *host,
+				  const struct jsl_runner__profile *p)
+{
+	return p->hibernates && host->twin != NULL &&
+	       host->isolation != JSL_ISOLATION_NONE;
+}

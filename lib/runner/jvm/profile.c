@@ -45,7 +45,8 @@ bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 	       a->unpacks == b->unpacks && a->in_task == b->in_task &&
 	       a->files_id == b->files_id && a->has_sockets == b->has_sockets &&
 	       a->is_server == b->is_server && a->network_id == b->network_id &&
-	       a->launch_id == b->launch_id && a->streams == b->streams;
+	       a->launch_id == b->launch_id && a->streams == b->streams &&
+	       a->hibernates == b->hibernates;
 }
 
 bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p)

@@ -58,6 +58,7 @@ struct jsl_runner__profile {
 	uint32_t reserved_stack_mb; /* see jsl_runner__launch.stack_mb */
 	uint32_t concurrency;	    /* calls that its limits allow for from the start */
 	uint32_t streams;	    /* connections to its server beyond those calls */
+	bool hibernates;	    /* its heap can shrink, and it may load jsl-twin.so */
 };
 
 /**

@@ -63,6 +63,13 @@
  * DETACH frees the place of a server's call, which continues. CANCEL fails both streams
  * of a call, and the agent ends it as soon as no thread is running its handler.
  *
+ * Hibernation
+ *
+ * PREPARE tells an idle instance that it will be suspended (W24). The agent closes its
+ * idle connections to the server, frees memory, starts a twin if it can and has none, and
+ * responds with PREPARED. Further frames may follow PREPARE at once, and shorten the
+ * preparation. The agent needs no frame after a wake or a cancelled hibernation.
+ *
  * Files
  *
  * RUN and START have STORED_NAME and STORED_PATH for each stored file. With a bundle they
@@ -102,8 +109,9 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_CALL = 5,	/* ID first; REQUEST_ID, METHOD, TARGET, HEADERS, BODY */
 	JSL_FRAME_SYNC = 6,	/* ID */
 	JSL_FRAME_UNPACK = 8,
-	JSL_FRAME_DETACH = 9,  /* ID */
-	JSL_FRAME_CANCEL = 10, /* ID */
+	JSL_FRAME_DETACH = 9,	/* ID */
+	JSL_FRAME_CANCEL = 10,	/* ID */
+	JSL_FRAME_PREPARE = 11, /* ID */
 	JSL_FRAME_READY = 16,
 	JSL_FRAME_COMPILED = 17,
 	JSL_FRAME_ENTERED = 18,
@@ -125,6 +133,7 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_ABORT = 35,	  /* ID */
 	JSL_FRAME_WINDOW = 36,	  /* ID, CREDIT */
 	JSL_FRAME_STOP = 37,	  /* ID */
+	JSL_FRAME_PREPARED = 38,  /* the ID of a PREPARE */
 	JSL_FRAME_AWAITS = 55,	  /* PORT, OTHER_PORT, PROBE */
 	JSL_FRAME_PROBED = 56,	  /* PROBE */
 	JSL_FRAME_TEST = 63 /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */
