@@ -18,7 +18,8 @@ def options(fields: list[Field]) -> list[tuple[Field, Option]]:
 def kind(field: Field, option: Option) -> str:
     if field.type == "boolean":
         # A value that outlasts the request needs --NAME=no to turn it off.
-        return "SWITCH" if field.table == "key" or field.scope == "function" else "FLAG"
+        is_setting = field.table == "key" or field.scope in ("function", "instance")
+        return "SWITCH" if is_setting else "FLAG"
     return "SECONDS" if option.value == "TIME" else KINDS.get(field.type, "TEXT")
 
 

@@ -156,7 +156,8 @@ static const struct command {
 	{"env", client_env, 1, ANY, 0, READS | CLIENT_ENV_FILE | CLIENT_DELETE | CLIENT_FORCE,
 	 " NAME [VAR[=VALUE]...]", "env needs a function, as in: env shop DB_PASSWORD",
 	 "Set variables of a function, and print the names of all. A VAR without a VALUE\n"
-	 "gets that of your own environment, so the command line does not show it."},
+	 "gets that of your own environment, so the command line does not show it.\n"
+	 "--env-file reads lines VAR=VALUE from FILE, or from stdin if FILE is -."},
 	{"schedule", client_schedule, 1, 2, 0, READS | CLIENT_DELETE,
 	 " NAME [TIMES]",
 	 "schedule takes a function and its times in quotes: schedule report '0 3 * * *'",

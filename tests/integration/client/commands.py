@@ -703,6 +703,14 @@ class Instances(unittest.TestCase):
         self.assertIn("not all workers", run.err)
         self.assertIn("older than 0.4", client("instances f", answer(b"", 404), code=125).err)
 
+    def test_the_columns_of_hibernation_appear_only_when_it_is_used(self) -> None:
+        sleeper = {"asleep_ms": 61_000, "image_bytes": 60 << 20, "wakes": 2, "last_wake_ms": 98}
+        run = client("instances f", answer({"instances": [{}, sleeper]}))
+        self.assertEqual([run.column(n) for n in range(10, 14)], [
+            ["ASLEEP", "-", "1m1s"], ["IMAGE", "-", "60MB"], ["WAKES", "-", "2"],
+            ["WAKE_MS", "-", "98"]])
+        self.assertIn(b"STREAMS\n", client("instances f", answer({"instances": [{}]})).out)
+
     def test_threads_fails_only_without_any_dump(self) -> None:
         good, bad = {"instance": "1-2", "text": "a\x1b\n"}, {"instance": "1-3", "error": "why"}
         run = client("threads f 1-2", answer({"dumps": [good, bad]}), terminal=True)

@@ -4,6 +4,7 @@
 import os
 import pty
 import re
+import select
 import socket
 import subprocess
 import unittest
@@ -160,6 +161,36 @@ class Rollouts(Waiting):
             self.play(self.launch(f"deploy f A.java --server{options}"), [poll], self.DEPLOYED, 16)
             err = self.child.communicate()[1].decode()
             self.assertEqual(re.findall("add --port|--health-path|a worker", err), hints)
+
+
+class SlowStarts(Waiting):
+    def deploy(self, words: str, age_ms: int = 3000, **fields: object) -> str:
+        """Returns stderr of a change that takes 3 s, and whose instance has this age."""
+        gateway = self.launch(words)
+        assert self.child.stdout
+        skip(3)
+        gateway.sendall(answer({"name": "f", "version": 2, "hibernate": False, **fields}, 201))
+        while True:
+            if self.listener in select.select([self.listener, self.child.stdout], [], [])[0]:
+                with self.listener.accept()[0] as connection:
+                    found = read_request(connection).line == "GET /functions/f@2/instances"
+                    connection.sendall(answer({"instances": [{"age_ms": age_ms}] if found else []}))
+            elif not os.read(self.child.stdout.fileno(), 4096):
+                return self.child.communicate()[1].decode()
+
+    def test_deploy_suggests_hibernation(self) -> None:
+        self.assertRegex(self.deploy("deploy f A.java"), "took 3 s .* update f --hibernate")
+
+    def test_a_slow_compiler_or_a_queue_is_no_slow_start(self) -> None:
+        self.assertEqual(self.deploy("deploy f A.java", age_ms=2999), "")
+
+    def test_nothing_is_suggested_if_the_user_has_decided(self) -> None:
+        self.assertEqual(self.deploy("deploy f A.java", min_instances=1), "")
+        for words in "deploy f A.java --hibernate=no", "update f --reset hibernate":
+            self.assertEqual(self.deploy(words), "", words)
+
+    def test_nothing_is_suggested_if_the_gateway_lacks_hibernation(self) -> None:
+        self.assertEqual(self.deploy("deploy f A.java", hibernate=None), "")
 
 
 if __name__ == "__main__":

@@ -32,6 +32,10 @@ class Update(InFolder):
                        "limits": {"cpu_ms": 6, "memory_mb": None}, "jvm_options": None,
                        "idle_ms": None, "args": None}))
 
+    def test_a_setting_of_instances_can_be_turned_off(self) -> None:
+        self.assertEqual(sent("update f --hibernate=no --stream=no --repeat"),
+                         ("PATCH", {"hibernate": False, "stream": False, "repeat": True}))
+
     def test_deploy_without_code_is_an_update_unless_a_put_accepts_it(self) -> None:
         write("t/1.in")
         for words in "--memory-mb 64", "--jdk 21", "--env A=1 --max-instances 2", "-- x":

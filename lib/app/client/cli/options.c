@@ -73,8 +73,6 @@ static const struct row {
 	{CLIENT_GRADING, "checker", LIST, "SOURCE", .help = "a program that judges each output"},
 	{CLIENT_GRADING, "support", LIST, "SOURCE",
 	 .help = "tests or a driver, compiled with the program"},
-	{CLIENT_ENV_FILE, "env-file", LIST, "FILE",
-	 .help = "set variables from its lines VAR=VALUE; - is stdin"},
 	{CLIENT_UPDATE, "reset", TEXTS, "FIELD",
 	 .help = "restore a default, as in: --reset memory-mb"},
 	{CLIENT_UPDATE, "remove-env", TEXTS, "VAR", .help = "remove an environment variable"},
@@ -97,7 +95,8 @@ static const struct row {
 	{CLIENT_GRADING, "case-limit", TEXTS, "PATTERN:LIMIT=N", .section = "Cases"},
 	{CLIENT_FUNCTION, "sample", TEXTS, "PATTERN", .section = "Cases"},
 	{CLIENT_QUEUE, "idempotency-key", TEXT, "KEY", .section = "Queue"},
-	{CLIENT_FUNCTION, "env", LIST, "VAR[=VALUE]", .section = "Services"},
+	{CLIENT_FUNCTION, "env", LIST, "VAR[=VALUE]", .section = "Environment"},
+	{CLIENT_ENV_FILE, "env-file", LIST, "FILE", .section = "Environment"},
 };
 /* clang-format on */
 

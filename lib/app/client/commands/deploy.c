@@ -24,6 +24,8 @@
 #include "app/client/output/deployment.h"
 #include "base/cleanup.h"
 
+#define SLOW_START_S 3 /* from this startup time on, deploy suggests hibernation */
+
 static bool has(const json_t *request, const char *field)
 {
 	return json_object_get(request, field) != NULL;
@@ -127,6 +129,36 @@ static void print_lost_handler(const json_t *replaced, const struct client_reply
 			client_string(function, "name", ""), handler);
 }
 
+/* The startup time of a new version is the age of its instance. 0: it is unknown. */
+static long long get_start_s(const struct client *c, const char *name, json_int_t version)
+{
+	jsl_autofree char *rest = client_format("@%lld/instances", (long long)version);
+	jsl_autofree char *path = client_path("/functions/", name, rest);
+	json_auto_t *response = client_try_get(c, path);
+	const json_t *first = json_array_get(json_object_get(response, "instances"), 0);
+
+	return json_integer_value(json_object_get(first, "age_ms")) / 1000;
+}
+
+/* For a version that scales to zero. A gateway without hibernation omits the field. */
+static void suggest_hibernation(const struct client *c, const char *name,
+				const json_t *request, const struct client_reply *reply)
+{
+	json_auto_t *function = client_reply_json(reply);
+	long long start_s;
+
+	if (c->json || reply->status != 201 || has(request, "hibernate") ||
+	    !json_is_false(json_object_get(function, "hibernate")) ||
+	    json_integer_value(json_object_get(function, "min_instances")) > 0)
+		return;
+	start_s = get_start_s(c, name,
+			      json_integer_value(json_object_get(function, "version")));
+	if (start_s >= SLOW_START_S)
+		client_complain("%s took %lld s to start; to avoid that wait after idle "
+				"periods, use: jsl-client update %s --hibernate",
+				name, start_s, name);
+}
+
 /* @replaced has the fields of the version that a PUT replaces, or is NULL. */
 static int store(const struct client *c, const char *method, const char *name,
 		 struct client_body *body, const json_t *replaced)
@@ -137,6 +169,7 @@ static int store(const struct client *c, const char *method, const char *name,
 	jsl_autofree char *path = client_path("/functions/", name, "");
 	struct client_retry retry = {0};
 	int r = client_body_upload(body, c);
+	time_t sent_s = client_now_s();
 
 	if (r != 0)
 		return r;
@@ -147,6 +180,8 @@ static int store(const struct client *c, const char *method, const char *name,
 					  "use deploy with the code and all options");
 	r = print_outcome(&rollout, body->json, &reply, &body->project);
 	print_lost_handler(replaced, &reply);
+	if (strcmp(method, "PUT") == 0 && client_now_s() - sent_s >= SLOW_START_S)
+		suggest_hibernation(c, name, body->json, &reply);
 	if (reply.status == 422)
 		client_archive_explain(&body->archive);
 	return r;

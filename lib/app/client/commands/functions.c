@@ -127,7 +127,10 @@ static const struct client_table function_table = {
 static void print_counts(const json_t *counts)
 {
 	const json_t *latency = json_object_get(counts, "latency_ms");
+	double sleeping = json_number_value(json_object_get(counts, "sleeping"));
 
+	if (sleeping > 0)
+		client_complain("sleeping instances: %.0f", sleeping);
 	if (latency == NULL || json_is_null(latency))
 		return;
 	client_complain(

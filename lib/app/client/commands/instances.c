@@ -10,6 +10,9 @@
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
 
+/* The columns from this one on appear only if an instance can hibernate. */
+#define HIBERNATION_COLUMN 10
+
 static const struct client_table instance_table = {
 	.columns = {
 		{"ID", "id", CLIENT_CELL_PLAIN, 0},
@@ -22,6 +25,10 @@ static const struct client_table instance_table = {
 		{"RUNNING", "running", CLIENT_CELL_PLAIN, 0},
 		{"CALLS", "calls", CLIENT_CELL_PLAIN, 0},
 		{"STREAMS", "streams", CLIENT_CELL_PLAIN, 0},
+		[HIBERNATION_COLUMN] = {"ASLEEP", "asleep_ms", CLIENT_CELL_AGE, 0},
+		{"IMAGE", "image_bytes", CLIENT_CELL_MB, 0},
+		{"WAKES", "wakes", CLIENT_CELL_PLAIN, 0},
+		{"WAKE_MS", "last_wake_ms", CLIENT_CELL_PLAIN, 0},
 	}};
 
 /* The response with the array @field (given), or NULL after an error message. */
@@ -44,19 +51,31 @@ static json_t *fetch(const struct client *c, const char *path, const char *name,
 	return response;
 }
 
+static bool can_any_hibernate(const json_t *instances)
+{
+	for (size_t i = 0; i < json_array_size(instances); i++)
+		if (json_object_get(json_array_get(instances, i), "wakes") != NULL)
+			return true;
+	return false;
+}
+
 int client_instances(const struct client *c, const struct client_line *line)
 {
 	jsl_autofree char *path =
 		client_path("/functions/", line->words[1], "/instances");
 	struct client_table table = instance_table;
 	json_auto_t *response = NULL;
+	const json_t *instances;
 
 	if (path == NULL)
 		return CLIENT_EXIT_USAGE;
 	response = fetch(c, path, line->words[1], "instances");
 	if (response == NULL)
 		return CLIENT_EXIT_CLUSTER;
-	return client_table_print(c, &table, json_object_get(response, "instances"));
+	instances = json_object_get(response, "instances");
+	if (!can_any_hibernate(instances))
+		table.columns[HIBERNATION_COLUMN].title = NULL;
+	return client_table_print(c, &table, instances);
 }
 
 static void print_dump(const struct client *c, const json_t *dump)

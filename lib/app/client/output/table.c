@@ -113,7 +113,8 @@ static char *plain_cell(const struct client_column *column, const json_t *row)
 	case CLIENT_CELL_DATE:
 		return *text != '\0' ? client_format("%.*sZ", CLIENT_DATE_LEN, text)
 				     : NULL;
-	case CLIENT_CELL_AGE: return age(json_integer_value(value) / 1000);
+	case CLIENT_CELL_AGE:
+		return value != NULL ? age(json_integer_value(value) / 1000) : NULL;
 	case CLIENT_CELL_REMARKS: return remarks(row);
 	case CLIENT_CELL_CPU_TIME: return seconds(value, "cpu_ms");
 	case CLIENT_CELL_WALL_TIME: return seconds(value, "run_ms");
