@@ -33,12 +33,17 @@ export function showNoAnswer(status, tone, text = "") {
 	show(status ? [el("span", `mark ${tone}`, status)] : [], text ? [remark(text)] : [], []);
 }
 
+/** @param {Headers} headers */
+function startOf(headers) {
+	if (headers.get("JSL-Cold") === "true") return "cold start";
+	return headers.has("JSL-Woken") ? "woken" : "warm";
+}
+
 /** @param {CallAnswer} answer */
 function verdictOf({ response: { status, statusText, headers }, state, ms }) {
 	const tone = status < 400 ? "good" : status < 500 ? "busy" : "bad";
 	const version = headers.get("JSL-Version");
-	const start = headers.get("JSL-Cold") === "true" ? "cold start" : "warm";
-	const ran = version ? [start, `version ${version}`] : [];
+	const ran = version ? [startOf(headers), `version ${version}`] : [];
 	return [
 		el("span", `mark ${tone}`, `${status} ${statusText}`.trim()),
 		small([state === "open" ? "streaming" : duration(ms), ...ran].join(" · ")),

@@ -2,14 +2,22 @@
 // The Instances tab: the JVMs of a function, and their thread dumps.
 import { json } from "../api.js";
 import { $, el, fill, fillRows, fillText, row, small, wide } from "../dom.js";
-import { age, count, date, visible } from "../format.js";
+import { age, count, date, duration, megabytes, visible } from "../format.js";
 import { download } from "../transfer.js";
 import { actions } from "./controls.js";
 import { current } from "./current.js";
 import { pathOf } from "./routes.js";
 import { watch } from "./watch.js";
 
-const TONES = { idle: "good", busy: "good", starting: "busy", candidate: "busy", unhealthy: "bad" };
+const TONES = {
+	idle: "good",
+	busy: "good",
+	starting: "busy",
+	candidate: "busy",
+	hibernating: "busy",
+	waking: "busy",
+	unhealthy: "bad",
+};
 const NO_INSTANCES = "No instance is running. The next call starts one.";
 
 let newestDump = 0; // The response to an earlier request is dropped.
@@ -44,6 +52,15 @@ async function dumpThreads(id) {
 }
 
 /** @param {FunctionInstance} instance */
+function hibernationOf({ asleep_ms, image_bytes, wakes, last_wake_ms = 0 }) {
+	const facts = [];
+	if (asleep_ms !== undefined) facts.push(`for ${age(asleep_ms)}`);
+	if (image_bytes) facts.push(`${megabytes(image_bytes)} on disk`);
+	if (wakes) facts.push(count(wakes, "wake"), `last wake took ${duration(last_wake_ms)}`);
+	return facts.length ? el("div", "", small(facts.join(" · "))) : "";
+}
+
+/** @param {FunctionInstance} instance */
 function instanceRow(instance) {
 	const { id, worker, version, state, outdated, age_ms, memory_mb, calls } = instance;
 	const summary = `${age(age_ms)} · ${memory_mb} MB · ${count(calls, "call")}`;
@@ -52,7 +69,11 @@ function instanceRow(instance) {
 		[el("b", "", id), el("small", "narrow", summary)],
 		wide(`${worker}`),
 		`${version ?? "new"}`,
-		[el("span", TONES[state] ?? "", state), outdated ? small(" outdated") : ""],
+		[
+			el("span", TONES[state] ?? "", state),
+			outdated ? small(" outdated") : "",
+			hibernationOf(instance),
+		],
 		wide(age(age_ms)),
 		wide(`${memory_mb} MB`),
 		wide(`${instance.running}`),

@@ -13,7 +13,7 @@ function figure(name, value, remark, tone = "") {
 const latency = ms => (ms < 10 ? `${Number(ms.toPrecision(2))} ms` : duration(ms));
 
 /** @param {FunctionCounts} counts */
-function figures({ calls, errors, cold_starts, latency_ms, instances }) {
+function figures({ calls, errors, cold_starts, latency_ms, instances, sleeping }) {
 	const share = part => (calls ? `${Number(((100 * part) / calls).toFixed(1))}% of calls` : "");
 	return [
 		figure("Calls", calls, ""),
@@ -26,7 +26,11 @@ function figures({ calls, errors, cold_starts, latency_ms, instances }) {
 					`99% within ${latency(latency_ms.p99)}`,
 				)
 			: figure("Mean latency", "–", ""),
-		figure("Instances", instances, "now, in the whole cluster"),
+		figure(
+			"Instances",
+			instances,
+			sleeping ? `and ${sleeping} sleeping` : "now, in the whole cluster",
+		),
 	];
 }
 

@@ -59,6 +59,7 @@ interface DeployedFunction extends ListedFunction {
 
 interface FunctionCounts extends Record<"calls" | "errors" | "cold_starts" | "instances", number> {
 	latency_ms: Record<"mean" | "p50" | "p90" | "p99", number> | null;
+	sleeping?: number;
 }
 
 interface StoredFunction extends DeployedFunction {
@@ -94,6 +95,10 @@ interface FunctionInstance extends Record<"age_ms" | "memory_mb" | "running" | "
 	version: number | null;
 	state: string;
 	outdated: boolean;
+	wakes?: number;
+	last_wake_ms?: number;
+	asleep_ms?: number;
+	image_bytes?: number;
 }
 
 type ThreadDump = Partial<Record<"text" | "error", string>>;
