@@ -136,18 +136,23 @@ START_TEST(w1_endpoints_follow_the_key_of_their_owner)
 	deploy("k", "f", 1);
 	ck_assert(find(SECOND, "f")->owner_instances == 8 &&
 		  find(SECOND, "f")->owner_calls == 128);
+	ck_assert_uint_eq(find(SECOND, "f")->owner_sleeping, 32);
 	for (int i = 0; i < 2; i++) {
 		struct sim_draft *d = sim_draft_key("k");
 
 		JSL_STORE_SET(&d->key, running, 3);
+		JSL_STORE_SET(&d->key, sleeping, 5);
 		d->limits.memory_mb = 64;
 		d->key.limits = &d->limits;
 		EXPECT(d, OK);
 		ck_assert_uint_eq(find(SECOND, "f")->owner_instances, 3);
+		ck_assert_uint_eq(find(SECOND, "f")->owner_sleeping, 5);
 		ck_assert_uint_eq(find(SECOND, "f")->limits->memory_mb, 64);
 		ck_assert_int_eq(find(SECOND, "f")->revision > revision, i == 0);
 		revision = find(SECOND, "f")->revision;
 	}
+	deploy(NULL, "g", 1);
+	ck_assert_uint_eq(find(SECOND, "g")->owner_sleeping, UINT32_MAX);
 	sim_deinit();
 }
 END_TEST

@@ -62,16 +62,21 @@ static void show_function(void *arg)
 	struct jsl_exchange *x = arg;
 	struct pending *p = jsl_exchange_context(x, &pending_context);
 	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, NULL);
-	json_t *o = jsl_steal(&p->function);
-	uint64_t instances = 0;
+	json_t *o = jsl_steal(&p->function), *totals;
+	uint64_t instances = 0, sleeping = 0;
 
 	for (size_t i = 0; p->query != NULL && i < p->query->n; i++) {
 		const Functions__Counts *counts = p->query->replies[i].message;
 
-		for (size_t k = 0; k < counts->n_of; k++)
+		for (size_t k = 0; k < counts->n_of; k++) {
 			instances += counts->of[k]->instances;
+			sleeping += counts->of[k]->sleeping;
+		}
 	}
-	jsl_json_set(&o, "counts", jsl_counts_json(&x->gateway->counts, e, instances));
+	totals = jsl_counts_json(&x->gateway->counts, e, instances);
+	if (sleeping > 0)
+		jsl_json_set(&totals, "sleeping", jsl_json_integer(sleeping));
+	jsl_json_set(&o, "counts", totals);
 	jsl_exchange_respond(x, 200, o);
 }
 

@@ -103,8 +103,24 @@ static const char *state_str(Functions__Instance__State state)
 	case FUNCTIONS__INSTANCE__STATE__BUSY: return "busy";
 	case FUNCTIONS__INSTANCE__STATE__UNHEALTHY: return "unhealthy";
 	case FUNCTIONS__INSTANCE__STATE__STOPPING: return "stopping";
+	case FUNCTIONS__INSTANCE__STATE__HIBERNATING: return "hibernating";
+	case FUNCTIONS__INSTANCE__STATE__SLEEPING: return "sleeping";
+	case FUNCTIONS__INSTANCE__STATE__FROZEN: return "frozen";
+	case FUNCTIONS__INSTANCE__STATE__WAKING: return "waking";
 	default: return "unknown";
 	}
+}
+
+static void add_hibernation(json_t **o, const Functions__Instance *i)
+{
+	if (i->has_wakes)
+		jsl_json_set(o, "wakes", jsl_json_integer(i->wakes));
+	if (i->has_last_wake_us)
+		jsl_json_set(o, "last_wake_ms", jsl_json_integer(i->last_wake_us / 1000));
+	if (i->has_asleep_ms)
+		jsl_json_set(o, "asleep_ms", jsl_json_integer(i->asleep_ms));
+	if (i->has_image_bytes)
+		jsl_json_set(o, "image_bytes", jsl_json_integer(i->image_bytes));
 }
 
 static json_t *instance_json(uint64_t worker, const Functions__Instance *i)
@@ -121,6 +137,7 @@ static json_t *instance_json(uint64_t worker, const Functions__Instance *i)
 	jsl_json_set(&o, "running", jsl_json_integer(i->running));
 	jsl_json_set(&o, "calls", jsl_json_integer(i->calls));
 	jsl_json_set(&o, "streams", jsl_json_integer(i->streams));
+	add_hibernation(&o, i);
 	return o;
 }
 
