@@ -36,6 +36,11 @@ final class CallReader {
 		return at < end;
 	}
 
+	/** True if no further frame is in the buffer or in the pipe. */
+	boolean isQuiet() throws IOException {
+		return !hasMore() && in.available() == 0;
+	}
+
 	/** The first field of the current frame. */
 	int id() {
 		return id;

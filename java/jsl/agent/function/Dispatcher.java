@@ -170,6 +170,8 @@ final class Dispatcher implements StreamHost {
 				return readCall();
 			if (type == Frame.SYNC)
 				instance.sync(reader.id());
+			else if (type == Frame.PREPARE)
+				instance.prepareForSleep(reader);
 			else
 				deliver(type);
 		} catch (EOFException e) {

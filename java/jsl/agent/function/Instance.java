@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent.function;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,8 @@ public final class Instance implements Call.Host, Server.Host {
 	private final int concurrency;
 	private final int threadsBefore = Threads.alive();
 	private Handler handler;
+	private ServerClient serverClient; /* null for a handler, like the next field */
+	private Readiness serverReadiness;
 	private volatile boolean hasWarned;
 	private boolean isDamaged; /* the monitor of @out guards it */
 
@@ -99,6 +102,8 @@ public final class Instance implements Call.Host, Server.Host {
 	/** No call blocks this thread, so a server needs no crew. */
 	@Override
 	public void serve(ServerClient client, Readiness readiness) {
+		serverClient = client;
+		serverReadiness = readiness;
 		sendStarted();
 		new Thread(memory, "jsl-memory").start(); /* a daemon, as this thread is */
 		readiness.keepChecking();
@@ -143,6 +148,18 @@ public final class Instance implements Call.Host, Server.Host {
 
 	void sync(int id) {
 		crew.sync(id);
+	}
+
+	/** Serve the frame PREPARE, which is the current frame of @reader (W24). */
+	void prepareForSleep(CallReader reader) throws IOException {
+		out.release();
+		if (serverClient != null)
+			serverClient.closeIdleConnections();
+		Hibernation.prepare(reader);
+		if (serverReadiness != null)
+			serverReadiness.expectSleep();
+		out.signal(Frame.PREPARED, reader.id());
+		out.flush();
 	}
 
 	/** There was no memory to receive the call with this @id. */

@@ -32,6 +32,7 @@ public final class Frame {
 	public static final int UNPACK = 8; /* open the STORED files, and answer ENDED */
 	public static final int DETACH = 9; /* ID: the call continues, but no longer needs a place */
 	public static final int CANCEL = 10; /* ID: both streams of the call have failed */
+	public static final int PREPARE = 11; /* ID: the instance is about to hibernate */
 	/* types, from the agent */
 	public static final int READY = 16;
 	public static final int COMPILED = 17;
@@ -49,6 +50,7 @@ public final class Frame {
 	public static final int EXHAUSTED = 29; /* no fields: the JVM has run out of memory */
 	public static final int HEAD = 30; /* ID, CODE, HEADERS, ENDLESS; the body is a stream */
 	public static final int FINISHED = 31; /* ID: the regular end of a call after its HEAD */
+	public static final int PREPARED = 38; /* the ID of a PREPARE */
 	public static final int AWAITS = 55; /* PORT, OTHER_PORT, PROBE: the progress of a start */
 	public static final int PROBED = 56; /* PROBE: the result of a health check */
 	public static final int TEST = 63; /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */

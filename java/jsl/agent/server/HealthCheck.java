@@ -11,6 +11,7 @@ final class HealthCheck extends Thread {
 
 	private final Probe probe;
 	private final FrameWriter out;
+	private volatile boolean isExcused;
 
 	HealthCheck(Probe probe, FrameWriter out) {
 		super("jsl-health");
@@ -19,12 +20,26 @@ final class HealthCheck extends Thread {
 		this.out = out;
 	}
 
+	/** Repeat the current or next probe if it fails, because a sleep may use up its timeout. */
+	void excuseNext() {
+		isExcused = true;
+	}
+
 	@Override
 	public void run() {
 		for (;;) {
 			Threads.pause(INTERVAL_NS);
-			report(check());
+			report(checkAcrossSleep());
 		}
+	}
+
+	private int checkAcrossSleep() {
+		int result = check();
+
+		if (!isExcused)
+			return result;
+		isExcused = false;
+		return Probe.isSuccess(result) ? result : check();
 	}
 
 	private int check() {

@@ -33,6 +33,7 @@ public final class Readiness {
 	private final long startByNs;
 	private final long beganNs = System.nanoTime();
 	private Probe healthProbe; /* null: no health path, or the port is not open yet */
+	private HealthCheck healthCheck; /* null: none is running */
 
 	Readiness(FrameWriter out, int port, Deployment deployment) {
 		this.out = out;
@@ -60,8 +61,16 @@ public final class Readiness {
 
 	/** Keep checking the health path of the ready server, if it has one. */
 	public void keepChecking() {
-		if (healthProbe != null)
-			new HealthCheck(healthProbe, out).start();
+		if (healthProbe == null)
+			return;
+		healthCheck = new HealthCheck(healthProbe, out);
+		healthCheck.start();
+	}
+
+	/** The JVM is about to be suspended, which must not count as a failed health check. */
+	public void expectSleep() {
+		if (healthCheck != null)
+			healthCheck.excuseNext();
 	}
 
 	/** Give a probed server time to fail in the rest of its start, within the startup timeout. */

@@ -93,6 +93,12 @@ public final class ServerClient implements Consumer<SelectionKey> {
 		new ServerLink(this).connect(request);
 	}
 
+	/** Close the kept connections, which the server would time out at the moment of a wake. */
+	public void closeIdleConnections() {
+		for (ServerLink link; (link = takeIdle()) != null;)
+			link.close();
+	}
+
 	private ServerLink takeIdle() {
 		synchronized (idle) {
 			return idle.pollLast();

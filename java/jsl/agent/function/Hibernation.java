@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+package jsl.agent.function;
+
+import java.io.IOException;
+import jsl.agent.jvm.Threads;
+
+/**
+ * Makes the JVM as small as possible before it is suspended, and starts its twin (W24). The native
+ * methods are in lib/runner/twin/twin.c.
+ */
+final class Hibernation {
+	/** G1 returns memory in the background, and begins 100 ms after the heap has shrunk. */
+	private static final long UNCOMMIT_NS = 150_000_000;
+	private static final long POLL_NS = 2_000_000;
+
+	private Hibernation() {
+	}
+
+	/** The caller owns @reader. A further frame shortens the work, because it may be a call. */
+	static void prepare(CallReader reader) throws IOException {
+		if (reader.isQuiet())
+			shrinkHeap(reader);
+		try {
+			trimNativeHeap();
+			startTwin();
+		} catch (UnsatisfiedLinkError | OutOfMemoryError e) {
+			/* without a twin, the instance is only frozen */
+		}
+	}
+
+	private static void shrinkHeap(CallReader reader) throws IOException {
+		Runtime runtime = Runtime.getRuntime();
+		long bytesBefore = runtime.totalMemory();
+		long collectedNs;
+
+		runtime.gc();
+		if (runtime.totalMemory() >= bytesBefore)
+			return;
+		collectedNs = System.nanoTime();
+		while (System.nanoTime() - collectedNs < UNCOMMIT_NS && reader.isQuiet())
+			Threads.pause(POLL_NS);
+	}
+
+	private static native void trimNativeHeap();
+
+	private static native void startTwin();
+}
