@@ -93,10 +93,18 @@ pkglibexec_PROGRAMS += %D%/jsl-box
 	%D%/box/feed.c %D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
 	%D%/box/spool.c %D%/box/view.c \
 	%D%/box/environment.c %D%/box/filter_application.c %D%/box/locks.c \
-	%D%/box/reached.c %D%/box/watchers.c \
+	%D%/box/drop.c %D%/box/sleep.c %D%/box/reached.c %D%/box/watchers.c \
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \
 	%D%/box/collect.c %D%/box/fingerprint.c lib/base/siphash.c \
 	%D%/box/filter_sockets.c %D%/box/network.c %D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)
 %C%_jsl_box_LDFLAGS =
 %C%_jsl_box_LDADD = $(SECCOMP_LIBS)
+
+# The JVM loads jsl-twin.so, so it is never sanitized either. It is built as a program, which
+# puts it beside jsl-box in the build tree too. Without JSL_HAS_TWIN it is empty.
+pkglibexec_PROGRAMS += %D%/jsl-twin.so
+%C%_jsl_twin_so_SOURCES = %D%/twin/twin.c
+%C%_jsl_twin_so_CFLAGS = $(JSL_CFLAGS) -fPIC
+%C%_jsl_twin_so_LDADD =
+%C%_jsl_twin_so_LINK = $(CCLD) $(CFLAGS) $(LDFLAGS) -shared -o $@

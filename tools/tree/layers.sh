@@ -21,6 +21,7 @@ lib/wire             | base legacy journal request                 | libc protob
 lib/io/writer        | base io                                     | libc
 lib/io               | base journal request                        | libc event openssl
 lib/runner/box       | base                                        | libc seccomp
+lib/runner/twin      | runner/box                                  | libc
 lib/runner           | base request io runner                      | libc event
 lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
 lib/app/files        | base                                        | pure protobuf

@@ -29,6 +29,7 @@ struct box_opts {
 	 * start.
 	 */
 	bool application;
+	bool twin;	     /* java may start a twin, to hibernate */
 	const char *dir;     /* the working directory; NULL: the usual one */
 	const char *view;    /* java gets a writable view of this tree; NULL: none */
 	uint64_t disk_bytes; /* of /tmp */
@@ -89,9 +90,10 @@ int box_write_classes(int from, int dir);
 
 /**
  * Start java. In a sandbox it runs behind the filter, and *@ret_listener receives its
- * denied calls; otherwise it is -1.
+ * denied calls; otherwise it is -1. @ranges (borrowed) becomes JSL_BOX_RANGES_FD, unless
+ * it is -1.
  */
-pid_t box_start(const struct box_opts *o, int *ret_listener);
+pid_t box_start(const struct box_opts *o, int ranges, int *ret_listener);
 
 /**
  * Load the filter for this process and its children: calls outside the table are denied.
@@ -135,6 +137,19 @@ uint32_t box_count_lines(const char *path, const char *word, uint32_t max);
 
 /** Add up the pages that these processes share with no other box. */
 uint64_t box_private_bytes(const struct box_opts *o, pid_t java);
+
+/** True if both processes have one address space. A failure also sets errno. */
+bool box_shares_memory(pid_t a, pid_t b);
+
+/** The living processes of a sandbox beside java and jsl-box. */
+struct box_census {
+	pid_t twin; /* a child of jsl-box with one thread and java's memory; 0: none */
+	bool twin_runs;
+	bool has_others;
+};
+
+/** Returns false, with an empty census, if the processes cannot be seen. */
+bool box_take_census(const struct box_opts *o, pid_t java, struct box_census *ret_census);
 
 /** Tell the runner that an application has reached @limit, unless it knows already. */
 void box_report_limit(enum jsl_box_limit limit);
@@ -183,6 +198,7 @@ struct box_instance {
 	uint64_t cpu_limit_us;
 	uint64_t ends;	      /* the gauge at the last look */
 	struct box_look mark; /* the CPU time counts from here */
+	bool has_woken;	      /* since the last look */
 	int frozen_look_ms;   /* the pause before the next look; 0: not frozen */
 	uint64_t frozen_cpu_us, seen_cpu_us; /* at the freeze, and at the last look */
 };
@@ -192,10 +208,71 @@ void box_instance_init(struct box_instance *in, pid_t java, const int *fds,
 		       uint32_t cpu_ms);
 void box_instance_freeze(struct box_instance *in, const struct box_opts *o, pid_t java);
 void box_instance_thaw(struct box_instance *in, const struct box_opts *o, pid_t java);
+void box_instance_gauge_memory(struct box_instance *in, const struct box_opts *o,
+			       pid_t java);
 
 /** Update the gauges. Returns the limit that the instance has reached, if any. */
 enum jsl_box_hit box_instance_look(struct box_instance *in, const struct box_opts *o,
 				   pid_t java, const struct box_look *look);
+
+/** The pipe to the twin, and the progress of its work. */
+struct box_drop {
+	int reader, writer; /* -1: none */
+	int err;	    /* the errno for which a twin cannot be recognized, or 0 */
+	int ranges;	    /* the file of DROP; -1: nothing is left to send */
+	off_t sent_bytes;
+	uint64_t kept_bytes; /* the private pages that no drop frees */
+};
+
+void box_drop_init(struct box_drop *d, const struct box_opts *o);
+
+/** Call this while the twin is stopped. @ranges is taken. Returns false on failure. */
+bool box_drop_begin(struct box_drop *d, pid_t java, int ranges);
+
+/** Send further ranges if the pipe accepts them. Returns false on failure. */
+bool box_drop_send(struct box_drop *d);
+
+/** True if all ranges were sent, and their memory is free. */
+bool box_drop_is_complete(const struct box_drop *d, pid_t java);
+
+enum box_phase {
+	BOX_AWAKE,
+	BOX_STOPPING,
+	BOX_REFUSED,   /* it cannot hibernate, and is frozen as in W7 */
+	BOX_SUSPENDED, /* before or after the drop */
+	BOX_DROPPING,
+	BOX_RESUMING /* until the next box_sleep_step() */
+};
+
+/** The hibernation of an instance. */
+struct box_sleep {
+	const struct box_opts *opts;
+	struct box_instance *instance;
+	pid_t java;
+	pid_t twin; /* 0: none is known, or it has exited */
+	enum box_phase phase;
+	bool java_is_stopped; /* all of its threads */
+	bool must_stay_stopped;
+	enum jsl_box_hit hit;
+	uint64_t deadline_us; /* of STOPPING or DROPPING */
+	uint64_t cpu_base_us; /* at the first look of a drop; 0: before that look */
+	uint64_t cpu_allowed_us;
+	struct box_drop drop;
+};
+
+/* The runner's messages. Call box_sleep_step() after each of them. @ranges is taken. */
+void box_sleep_suspend(struct box_sleep *s, uint64_t now_us);
+void box_sleep_drop(struct box_sleep *s, int ranges, uint64_t now_us);
+void box_sleep_resume(struct box_sleep *s);
+
+/** waitpid() has reported that @child has stopped, continued or ended. */
+void box_sleep_notice(struct box_sleep *s, pid_t child, int status);
+
+/** This replaces box_instance_look() during a drop. */
+enum jsl_box_hit box_sleep_look(struct box_sleep *s, const struct box_look *look);
+
+/** Continue after all reports of waitpid(). Returns why java must be killed, if so. */
+enum jsl_box_hit box_sleep_step(struct box_sleep *s, uint64_t now_us);
 
 /**
  * Open the files that the file @names lists, below the working directory. No process of

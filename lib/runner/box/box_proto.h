@@ -11,8 +11,8 @@
  *
  * SUSPEND follows the agent's frame PREPARED. It stops all processes, also the twin, and
  * may be repeated until DROP. DROP lets the twin free the pages that are in the image.
- * RESUME ends the twin if it still exists, and continues java. It is valid at any time,
- * but after DROP only when DROPPED has arrived and all pages have been restored. A
+ * RESUME continues java, and an unused twin waits for the next sleep. RESUME is valid at
+ * any time, but after DROP only when DROPPED has arrived and all pages are restored. A
  * SUSPEND that RESUME overtakes gets no response. The gauge of the memory is up to date
  * at each response. FREEZE and THAW have no effect between SUSPEND and RESUME.
  *
@@ -138,6 +138,21 @@ enum jsl_box_obstacle {
 
 #define JSL_BOX_SUSPEND_MS 5000
 #define JSL_BOX_DROP_MS	   10000
+
+/* Without jsl-twin.so, a hibernating instance is only frozen. */
+#ifndef JSL_HAS_TWIN
+#if defined(__x86_64__) && defined(__LP64__)
+#define JSL_HAS_TWIN 1
+#else
+#define JSL_HAS_TWIN 0
+#endif
+#endif
+
+/*
+ * With JSL_BOX_TWIN, java has a pipe at this descriptor. The twin reads ranges from it,
+ * and exits after an empty range. jsl-box closes the pipe if it cannot recognize a twin.
+ */
+#define JSL_BOX_RANGES_FD 4
 
 /** Whole pages of java's address space. */
 struct jsl_box_range {

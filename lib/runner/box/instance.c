@@ -78,7 +78,8 @@ static uint64_t file_bytes(const char *dir)
 	return statvfs(dir, &fs) == 0 ? (fs.f_blocks - fs.f_bfree) * fs.f_frsize : 0;
 }
 
-static void gauge_memory(struct box_instance *in, const struct box_opts *o, pid_t java)
+void box_instance_gauge_memory(struct box_instance *in, const struct box_opts *o,
+			       pid_t java)
 {
 	uint64_t bytes = box_private_bytes(o, java);
 
@@ -107,16 +108,18 @@ static bool stays_frozen(struct box_instance *in, const struct box_opts *o, pid_
 /**
  * The CPU time counts from the end of the last call, and for at most a minute of idle
  * time. That includes a frozen box, where the checks of jsl-box would add up to the
- * limit. It does not count while a stream is open (W19).
+ * limit. It does not count while a stream is open (W19), and restarts at a wake.
  */
 static void renew_cpu_time(struct box_instance *in, const struct box_look *look)
 {
 	uint64_t ends = jsl_box_gauge(&in->gauges->ends);
 	bool idle = jsl_box_gauge(&in->gauges->calls) == 0;
 
-	if (ends != in->ends || jsl_box_gauge(&in->gauges->streams) > 0 ||
+	if (ends != in->ends || in->has_woken ||
+	    jsl_box_gauge(&in->gauges->streams) > 0 ||
 	    (idle && look->now_us - in->mark.now_us >= IDLE_PERIOD_US)) {
 		in->ends = ends;
+		in->has_woken = false;
 		in->mark = *look;
 	}
 }
@@ -131,7 +134,7 @@ static bool has_cpu_left(const struct box_instance *in, const struct box_look *l
 enum jsl_box_hit box_instance_look(struct box_instance *in, const struct box_opts *o,
 				   pid_t java, const struct box_look *look)
 {
-	gauge_memory(in, o, java);
+	box_instance_gauge_memory(in, o, java);
 	if (look->cpu_us > jsl_box_gauge(&in->gauges->cpu_us))
 		jsl_box_gauge_set(&in->gauges->cpu_us, look->cpu_us);
 	renew_cpu_time(in, look);

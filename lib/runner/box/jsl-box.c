@@ -50,6 +50,7 @@ struct box {
 	bool in_job;
 	bool limits_fixed;
 	struct box_instance instance;
+	struct box_sleep sleep;
 	struct box_watchers watchers;
 	uint64_t locks_cpu_us; /* the CPU time at which the locks were last counted */
 	uint64_t looked_us;    /* the time of the last watch() */
@@ -86,6 +87,8 @@ static void parse_option(struct box_opts *o, const char *word)
 		o->server = true;
 	else if (strcmp(word, JSL_BOX_APPLICATION) == 0)
 		o->application = true;
+	else if (strcmp(word, JSL_BOX_TWIN) == 0)
+		o->twin = true;
 	else if (strncmp(word, JSL_BOX_OPEN_FILES, strlen(JSL_BOX_OPEN_FILES)) == 0)
 		o->files = parse_number(word + strlen(JSL_BOX_OPEN_FILES));
 	else if (strncmp(word, JSL_BOX_LISTEN, strlen(JSL_BOX_LISTEN)) == 0 &&
@@ -134,7 +137,10 @@ static void start_java(struct box *b)
 	b->signals = signalfd(-1, &mask, SFD_CLOEXEC | SFD_NONBLOCK);
 	if (b->signals < 0)
 		box_die("signals", errno);
-	b->java = box_start(&b->opts, &b->listener);
+	b->sleep = (struct box_sleep){.opts = &b->opts, .instance = &b->instance};
+	box_drop_init(&b->sleep.drop, &b->opts);
+	b->java = box_start(&b->opts, b->sleep.drop.reader, &b->listener);
+	b->sleep.java = b->java;
 	for (int fd = JSL_BOX_FD_REPORT; fd <= JSL_BOX_FD_STDERR; fd++)
 		close(fd);
 	box_send(&m);
@@ -239,6 +245,50 @@ static void begin_application(struct box *b)
 	fix_limits(b, &(struct jsl_box_room){.files = b->opts.files});
 }
 
+/** Collect one report about a child. Returns false if there is none. */
+static bool reap(struct box *b, int flags)
+{
+	int status;
+	pid_t pid = waitpid(-1, &status, flags);
+
+	if (pid <= 0)
+		return false;
+	box_sleep_notice(&b->sleep, pid, status);
+	if (pid == b->java && (WIFEXITED(status) || WIFSIGNALED(status))) {
+		b->java_dead = true;
+		b->wait_status = status;
+	}
+	return true;
+}
+
+/** Collect the reports about children, and advance a hibernation with them. */
+static void follow_children(struct box *b)
+{
+	int flags = WNOHANG | (b->sleep.phase != BOX_AWAKE ? WUNTRACED | WCONTINUED : 0);
+	enum jsl_box_hit hit;
+
+	while (reap(b, flags))
+		;
+	if (b->java_dead || b->used.hit != JSL_BOX_HIT_NONE)
+		return;
+	hit = box_sleep_step(&b->sleep, clock_us(CLOCK_BOOTTIME));
+	if (hit != JSL_BOX_HIT_NONE)
+		kill_for(b, hit);
+}
+
+static void obey_hibernation(struct box *b, uint32_t type, int fd)
+{
+	uint64_t now_us = clock_us(CLOCK_BOOTTIME);
+
+	if (type == JSL_BOX_SUSPEND)
+		box_sleep_suspend(&b->sleep, now_us);
+	else if (type == JSL_BOX_DROP)
+		box_sleep_drop(&b->sleep, fd, now_us);
+	else
+		box_sleep_resume(&b->sleep);
+	follow_children(b);
+}
+
 static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 {
 	switch (m->type) {
@@ -254,11 +304,18 @@ static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 		take_over(b, 0); /* W6: no limit for its whole life */
 		box_instance_init(&b->instance, b->java, fds, m->cpu_ms);
 		break;
-	case JSL_BOX_FREEZE: box_instance_freeze(&b->instance, &b->opts, b->java); break;
+	case JSL_BOX_FREEZE:
+		if (b->sleep.phase == BOX_AWAKE)
+			box_instance_freeze(&b->instance, &b->opts, b->java);
+		break;
 	case JSL_BOX_THAW:
-		box_instance_thaw(&b->instance, &b->opts, b->java);
+		if (b->sleep.phase == BOX_AWAKE)
+			box_instance_thaw(&b->instance, &b->opts, b->java);
 		b->looked_us = clock_us(CLOCK_BOOTTIME); /* the call comes first */
 		break;
+	case JSL_BOX_SUSPEND:
+	case JSL_BOX_DROP:
+	case JSL_BOX_RESUME: obey_hibernation(b, m->type, fds[0]); break;
 	case JSL_BOX_DUMP_THREADS: signal_java(b, SIGQUIT); break;
 	case JSL_BOX_COLLECT: b->names = fds[0]; break;
 	case JSL_BOX_WATCHER: box_watchers_resume(&b->watchers, m->err == 0); break;
@@ -319,19 +376,6 @@ static void read_call(struct box *b)
 	box_filter_fail(&call, EPERM);
 }
 
-/** Collect one ended process. Returns false if there is none. */
-static bool reap(struct box *b, int flags)
-{
-	int status;
-	pid_t pid = waitpid(-1, &status, flags);
-
-	if (pid == b->java) {
-		b->java_dead = true;
-		b->wait_status = status;
-	}
-	return pid > 0;
-}
-
 static bool has_too_many_sockets(const struct box *b)
 {
 	uint64_t n;
@@ -370,7 +414,9 @@ static void watch(struct box *b)
 		watch_application(b, u.threads, look.cpu_us);
 	else if (b->instance.gauges != NULL && b->opts.sandbox)
 		box_check_disk();
-	if (b->instance.gauges != NULL)
+	if (b->sleep.phase == BOX_DROPPING)
+		hit = box_sleep_look(&b->sleep, &look);
+	else if (b->instance.gauges != NULL)
 		hit = box_instance_look(&b->instance, &b->opts, b->java, &look);
 	else if (b->cpu_limit_us != 0 && look.cpu_us >= b->cpu_base_us + b->cpu_limit_us)
 		hit = JSL_BOX_HIT_CPU;
@@ -385,6 +431,8 @@ static bool is_watched(const struct box *b)
 
 static int watch_ms(const struct box *b)
 {
+	if (b->sleep.phase == BOX_STOPPING || b->sleep.phase == BOX_DROPPING)
+		return BOX_WATCH_MS;
 	return b->instance.frozen_look_ms != 0 ? b->instance.frozen_look_ms
 					       : BOX_WATCH_MS;
 }
@@ -414,15 +462,20 @@ static void read_signals(struct box *b)
 	while (read(b->signals, &info, sizeof(info)) > 0)
 		if (info.ssi_signo == SIGTERM)
 			kill_java(b);
-	while (reap(b, WNOHANG))
-		;
+	follow_children(b);
+}
+
+static bool is_sending_ranges(const struct box *b)
+{
+	return b->sleep.drop.ranges >= 0 && b->used.hit == JSL_BOX_HIT_NONE;
 }
 
 static void supervise(struct box *b)
 {
 	struct pollfd fds[] = {{.fd = JSL_BOX_FD_CONTROL, .events = POLLIN},
 			       {.fd = b->signals, .events = POLLIN},
-			       {.fd = b->listener, .events = POLLIN}};
+			       {.fd = b->listener, .events = POLLIN},
+			       {.fd = -1, .events = POLLOUT}};
 
 	while (!b->java_dead) {
 		uint64_t now_us = clock_us(CLOCK_BOOTTIME);
@@ -433,7 +486,8 @@ static void supervise(struct box *b)
 			watch(b);
 		}
 		fds[2].events = b->watchers.is_asking ? 0 : POLLIN;
-		if (poll(fds, 3, next_look_ms(b)) < 0 && errno != EINTR)
+		fds[3].fd = is_sending_ranges(b) ? b->sleep.drop.writer : -1;
+		if (poll(fds, JSL_COUNT(fds), next_look_ms(b)) < 0 && errno != EINTR)
 			_exit(127);
 		if (fds[0].revents != 0)
 			read_control(b);

@@ -11,17 +11,34 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <linux/kcmp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "base/util.h"
 
 enum { STAT_MAX = 1024, STATUS_MAX = 4096 };
 
-/** Adds one process. A process that has ended meanwhile counts as nothing. */
-typedef void (*add_fn)(pid_t pid, struct jsl_box_usage *u);
+struct process {
+	pid_t pid;
+	bool is_java;
+	bool borrows_memory; /* from java, where that memory is counted */
+};
+
+/** The fields of /proc/PID/stat that matter here. */
+struct process_stat {
+	char state;
+	int parent;
+	uint64_t ticks; /* of CPU time, with that of its reaped children */
+	uint64_t threads;
+	uint64_t pages;
+};
+
+/** Adds one process to @sum. A process that has ended meanwhile counts as nothing. */
+typedef void (*add_fn)(const struct process *p, void *sum);
 
 /** Read the start of a file of the process @pid. The text is empty after an error. */
 static void read_text(pid_t pid, const char *file, char *text, size_t size)
@@ -39,50 +56,84 @@ static void read_text(pid_t pid, const char *file, char *text, size_t size)
 	text[n > 0 ? n : 0] = '\0';
 }
 
-static void add_usage(pid_t pid, struct jsl_box_usage *u)
+static bool read_stat(pid_t pid, struct process_stat *ret_stat)
 {
-	uint64_t user, system, dead_user, dead_system, threads, pages;
+	uint64_t user, system, dead_user, dead_system;
 	char text[STAT_MAX], *at;
 
 	read_text(pid, "stat", text, sizeof(text));
 	at = strrchr(text, ')'); /* the name before it can contain anything */
-	/* Fields 14 to 17, 20 and 24 of proc(5); the state is the third. */
+	/* Fields 3, 4, 14 to 17, 20 and 24 of proc(5). */
 	if (at == NULL ||
 	    sscanf(at + 1,
-		   " %*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %" SCNu64 " %" SCNu64
+		   " %c %d %*d %*d %*d %*d %*u %*u %*u %*u %*u %" SCNu64 " %" SCNu64
 		   " %" SCNu64 " %" SCNu64 " %*d %*d %" SCNu64 " %*d %*u %*u %" SCNu64,
-		   &user, &system, &dead_user, &dead_system, &threads, &pages) != 6)
-		return;
-	u->threads += threads;
-	u->cpu_us += (user + system + dead_user + dead_system) * 1000000 /
-		     (uint64_t)sysconf(_SC_CLK_TCK);
-	u->memory_bytes += pages * (uint64_t)sysconf(_SC_PAGESIZE);
+		   &ret_stat->state, &ret_stat->parent, &user, &system, &dead_user,
+		   &dead_system, &ret_stat->threads, &ret_stat->pages) != 8)
+		return false;
+	ret_stat->ticks = user + system + dead_user + dead_system;
+	return true;
 }
 
-static void add_private(pid_t pid, struct jsl_box_usage *u)
+static void add_usage(const struct process *p, void *sum)
+{
+	struct jsl_box_usage *u = sum;
+	struct process_stat st;
+
+	if (!read_stat(p->pid, &st))
+		return;
+	u->threads += st.threads;
+	u->cpu_us += st.ticks * 1000000 / (uint64_t)sysconf(_SC_CLK_TCK);
+	if (!p->borrows_memory)
+		u->memory_bytes += st.pages * (uint64_t)sysconf(_SC_PAGESIZE);
+}
+
+static void add_to_census(const struct process *p, void *sum)
+{
+	struct box_census *c = sum;
+	struct process_stat st;
+
+	if (p->is_java || !read_stat(p->pid, &st) || (st.state == 'Z' && st.threads == 1))
+		return;
+	if (p->borrows_memory && st.parent == getpid() && st.threads == 1 &&
+	    c->twin == 0) {
+		c->twin = p->pid;
+		c->twin_runs = st.state != 'T';
+	} else {
+		c->has_others = true;
+	}
+}
+
+static void add_private(const struct process *p, void *sum)
 {
 	/* The kernel escapes a newline in the name of the process. */
 	static const char *const rows[] = {"\nRssAnon:", "\nRssShmem:", "\nVmPTE:"};
 	char text[STATUS_MAX];
+	uint64_t *bytes = sum;
 
-	read_text(pid, "status", text, sizeof(text));
+	if (p->borrows_memory)
+		return;
+	read_text(p->pid, "status", text, sizeof(text));
 	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		const char *at = strstr(text, rows[i]);
 
 		if (at != NULL)
-			u->memory_bytes += strtoull(at + strlen(rows[i]), NULL, 10) << 10;
+			*bytes += strtoull(at + strlen(rows[i]), NULL, 10) << 10;
 	}
 }
 
-static bool add_all(const struct box_opts *o, pid_t java, add_fn add,
-		    struct jsl_box_usage *ret_usage)
+bool box_shares_memory(pid_t a, pid_t b)
+{
+	return syscall(SYS_kcmp, a, b, KCMP_VM, 0L, 0L) == 0;
+}
+
+static bool add_all(const struct box_opts *o, pid_t java, add_fn add, void *sum)
 {
 	const struct dirent *entry;
 	DIR *proc;
 
-	*ret_usage = (struct jsl_box_usage){0};
 	if (!o->sandbox) {
-		add(java, ret_usage);
+		add(&(struct process){.pid = java, .is_java = true}, sum);
 		return true;
 	}
 	proc = opendir("/proc");
@@ -90,9 +141,12 @@ static bool add_all(const struct box_opts *o, pid_t java, add_fn add,
 		return false;
 	while ((entry = readdir(proc)) != NULL) {
 		pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
+		struct process p = {.pid = pid, .is_java = pid == java};
 
-		if (pid > 0 && pid != getpid())
-			add(pid, ret_usage);
+		if (pid <= 0 || pid == getpid())
+			continue;
+		p.borrows_memory = o->twin && !p.is_java && box_shares_memory(java, pid);
+		add(&p, sum);
 	}
 	closedir(proc);
 	return true;
@@ -100,7 +154,14 @@ static bool add_all(const struct box_opts *o, pid_t java, add_fn add,
 
 bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret_usage)
 {
+	*ret_usage = (struct jsl_box_usage){0};
 	return add_all(o, java, add_usage, ret_usage);
+}
+
+bool box_take_census(const struct box_opts *o, pid_t java, struct box_census *ret_census)
+{
+	*ret_census = (struct box_census){0};
+	return add_all(o, java, add_to_census, ret_census);
 }
 
 uint32_t box_count_lines(const char *path, const char *word, uint32_t max)
@@ -119,8 +180,8 @@ uint32_t box_count_lines(const char *path, const char *word, uint32_t max)
 
 uint64_t box_private_bytes(const struct box_opts *o, pid_t java)
 {
-	struct jsl_box_usage u;
+	uint64_t bytes = 0;
 
-	(void)add_all(o, java, add_private, &u);
-	return u.memory_bytes;
+	(void)add_all(o, java, add_private, &bytes);
+	return bytes;
 }

@@ -290,9 +290,26 @@ static void schedule_in_batches(void)
 	(void)sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0});
 }
 
+/** Returns false with errno. */
+static bool arrange_descriptors(int ranges)
+{
+	/* Each becomes the descriptor of its index. */
+	const int fds[] = {JSL_BOX_FD_STDIN, JSL_BOX_FD_STDOUT, JSL_BOX_FD_STDERR,
+			   JSL_BOX_FD_REPORT, [JSL_BOX_RANGES_FD] = ranges};
+	unsigned int highest = ranges >= 0 ? (unsigned int)ranges : JSL_BOX_FD_STDERR;
+	unsigned int n;
+
+	if (close_range(highest + 1, ~0U, CLOSE_RANGE_UNSHARE) < 0)
+		return false;
+	for (n = 0; n < JSL_COUNT(fds) && fds[n] >= 0; n++)
+		if (dup2(fds[n], (int)n) < 0)
+			return false;
+	return close_range(n, ~0U, 0) == 0;
+}
+
 /** The child: arrange the descriptors of the program, close all others, execute java. */
-static void __attribute__((noreturn)) exec_java(const struct box_opts *o,
-						char *const *env, struct hand_over *h)
+static void __attribute__((noreturn))
+exec_java(const struct box_opts *o, char *const *env, int ranges, struct hand_over *h)
 {
 	sigset_t none;
 	int err;
@@ -307,17 +324,15 @@ static void __attribute__((noreturn)) exec_java(const struct box_opts *o,
 	if (err != 0)
 		give_up(h, "system-call filter", -err);
 	/* From here on only calls of the table: nothing would answer a denied one. */
-	if (close_range(JSL_BOX_FD_STDERR + 1, ~0U, CLOSE_RANGE_UNSHARE) < 0)
+	if (!arrange_descriptors(ranges))
 		give_up(h, "descriptors", errno);
 	sigemptyset(&none);
-	if (dup2(JSL_BOX_FD_STDIN, 0) >= 0 && dup2(JSL_BOX_FD_STDOUT, 1) >= 0 &&
-	    dup2(JSL_BOX_FD_STDERR, 2) >= 0 && dup2(JSL_BOX_FD_REPORT, 3) >= 0 &&
-	    close_range(4, ~0U, 0) >= 0 && sigprocmask(SIG_SETMASK, &none, NULL) >= 0)
+	if (sigprocmask(SIG_SETMASK, &none, NULL) >= 0)
 		execve(o->command[0], o->command, env);
 	give_up(h, "java", errno);
 }
 
-pid_t box_start(const struct box_opts *o, int *ret_listener)
+pid_t box_start(const struct box_opts *o, int ranges, int *ret_listener)
 {
 	struct hand_over *h = mmap(NULL, sizeof(*h), PROT_READ | PROT_WRITE,
 				   MAP_SHARED | MAP_ANONYMOUS, -1, 0);
@@ -336,7 +351,7 @@ pid_t box_start(const struct box_opts *o, int *ret_listener)
 	if (pid < 0)
 		box_die("fork", errno);
 	if (pid == 0)
-		exec_java(o, env, h);
+		exec_java(o, env, ranges, h);
 	if (h->failed != NULL)
 		box_die(h->failed, h->err);
 	*ret_listener = h->listener;

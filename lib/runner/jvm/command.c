@@ -48,6 +48,8 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 	jsl_runner__args(c, jsl_runner__rules(p->application)->box);
 	if (allows_native(host, p))
 		jsl_runner__arg(c, JSL_BOX_NATIVE);
+	if (jsl_runner__command_has_twin(host, p))
+		jsl_runner__arg(c, JSL_BOX_TWIN);
 	jsl_runner__add_directory(c, host, p);
 	if (p->has_sockets)
 		add_sockets(c, p->sockets);

@@ -22,15 +22,6 @@
 	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_RUNNER__JUNIT_JARS +     \
 	      2 * JSL_SPEC_FILES_MAX))
 
-/* Without jsl-twin.so, a hibernating instance is only frozen. */
-#ifndef JSL_HAS_TWIN
-#if defined(__x86_64__) && defined(__LP64__)
-#define JSL_HAS_TWIN 1
-#else
-#define JSL_HAS_TWIN 0
-#endif
-#endif
-
 #define JSL_RUNNER__TWIN_FILE "jsl-twin.so" /* in the directory of jsl-box */
 
 struct jsl_runner__command {

@@ -24,6 +24,29 @@ static void add_copy(struct jsl_runner__command *c, const char *mode, int fd,
 	jsl_runner__arg(c, "%s", to);
 }
 
+/**
+ * A copy of one of jsl's own files stays in memory while the JVM sleeps. So a hibernating
+ * JVM gets a mount of @path instead, if the box's user can reach that path.
+ */
+static bool avoids_copy(const struct jsl_runner__host *host,
+			const struct jsl_runner__profile *p, const char *path)
+{
+	return p->hibernates && path[0] == '/' &&
+	       jsl_runner__may_read(&host->user, path) == 0;
+}
+
+static void add_programs(struct jsl_runner__command *c,
+			 const struct jsl_runner__host *host,
+			 const struct jsl_runner__profile *p)
+{
+	if (avoids_copy(host, p, host->box))
+		jsl_runner__args_mount(c, "--ro-bind", host->box, BOX_IN_BOX);
+	else
+		add_copy(c, "0555", JSL_BOX_FD_SELF, BOX_IN_BOX);
+	if (jsl_runner__command_has_twin(host, p))
+		add_copy(c, "0555", JSL_BOX_FD_TWIN, TWIN_IN_BOX);
+}
+
 /** On most systems /lib and /lib64 are links, and java names its loader through one. */
 static void add_library_links(struct jsl_runner__command *c)
 {
@@ -50,7 +73,9 @@ static void add_library_links(struct jsl_runner__command *c)
 static void add_jar(struct jsl_runner__command *c, const struct jsl_runner__host *host,
 		    const struct jsl_runner__profile *p)
 {
-	if (host->jar_by_path && (p->archive != NULL || p->kind == JSL_VM_ARCHIVER))
+	bool for_archive = p->archive != NULL || p->kind == JSL_VM_ARCHIVER;
+
+	if ((host->jar_by_path && for_archive) || avoids_copy(host, p, host->jar))
 		jsl_runner__args_mount(c, "--ro-bind", host->jar, JAR_IN_BOX);
 	else
 		add_copy(c, "0444", JSL_BOX_FD_JAR, JAR_IN_BOX);
@@ -116,7 +141,7 @@ static void add_tree(struct jsl_runner__command *c, const struct jsl_runner__hos
 	add_jar(c, host, p);
 	jsl_runner__add_files(c, p);
 	add_names(c, p);
-	add_copy(c, "0555", JSL_BOX_FD_SELF, BOX_IN_BOX);
+	add_programs(c, host, p);
 	jsl_runner__args(c,
 			 (const char *const[]){"--proc", "/proc", "--dir", "/tmp",
 					       "--dir", JSL_BOX_CLASSES, "--remount-ro",

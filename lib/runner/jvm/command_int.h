@@ -12,6 +12,7 @@
 #include "runner/jvm/rules.h"
 
 #define JAR_IN_BOX     "/jsl/agent.jar"
+#define TWIN_IN_BOX    "/jsl/" JSL_RUNNER__TWIN_FILE
 #define ARCHIVE_IN_BOX "/jsl/classes.jsa"
 
 /* command_args.c */

@@ -15,6 +15,8 @@ static void add_agent(struct jsl_runner__command *c, const struct jsl_runner__ho
 		jsl_runner__arg(c, "-XX:SharedArchiveFile=%s",
 				host->isolation == JSL_ISOLATION_NONE ? p->archive
 								      : ARCHIVE_IN_BOX);
+	if (jsl_runner__command_has_twin(host, p))
+		jsl_runner__arg(c, "-agentpath:" TWIN_IN_BOX);
 	jsl_runner__add_class_path(c, host, p);
 	jsl_runner__arg(c, "jsl.agent.Main");
 	jsl_runner__arg(c, "%s", jsl_runner__command_mode(p->kind));
