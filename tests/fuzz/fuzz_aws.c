@@ -67,7 +67,7 @@ static void check_tail(struct jsl_bytes line)
 	jsl_log_tail_begin(&tail, "id", JSL_AWS_LATEST);
 	for (int i = 0; i < 3; i++)
 		jsl_log_tail_add(&tail, line);
-	jsl_log_tail_end(&tail, UINT64_MAX, line.len, text);
+	jsl_log_tail_end(&tail, UINT64_MAX, line.len, line.len, text);
 	MUST(text[0] != '\0' && strlen(text) % 4 == 0);
 }
 

@@ -151,7 +151,7 @@ START_TEST(a_tail_has_the_lines_of_lambda)
 	jsl_log_tail_add(&tail, (struct jsl_bytes){"a", 1});
 	jsl_log_tail_add(&tail, (struct jsl_bytes){NULL, 0});
 	jsl_log_tail_add(&tail, (struct jsl_bytes){"b\n", 2});
-	jsl_log_tail_end(&tail, 1500, 80000, text);
+	jsl_log_tail_end(&tail, 1500, 80000, 0, text);
 	EVP_DecodeBlock((unsigned char *)plain, (unsigned char *)text, (int)strlen(text));
 	ck_assert_str_eq(plain, "START RequestId: ID Version: 3\na\n\nb\n"
 				"END RequestId: ID\nREPORT RequestId: ID\t"
@@ -159,5 +159,18 @@ START_TEST(a_tail_has_the_lines_of_lambda)
 }
 END_TEST
 
+START_TEST(a_tail_reports_a_wake_as_a_restore)
+{
+	char text[JSL_LOG_TAIL_TEXT_MAX], plain[JSL_LOG_TAIL_TEXT_MAX] = "";
+	struct jsl_log_tail tail;
+
+	jsl_log_tail_begin(&tail, "ID", "3");
+	jsl_log_tail_end(&tail, 1500, 0, 90000, text);
+	EVP_DecodeBlock((unsigned char *)plain, (unsigned char *)text, (int)strlen(text));
+	ck_assert_ptr_nonnull(strstr(plain, "1.50 ms\tRestore Duration: 90.00 ms\t\n"));
+}
+END_TEST
+
 SUITE_MAIN("aws", reads_each_spelling_of_a_name, describes_the_first_exception,
-	   gives_other_failures_the_types_of_lambda, a_tail_has_the_lines_of_lambda)
+	   gives_other_failures_the_types_of_lambda, a_tail_has_the_lines_of_lambda,
+	   a_tail_reports_a_wake_as_a_restore)

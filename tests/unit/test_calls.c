@@ -273,12 +273,15 @@ START_TEST(bounds_the_labels_of_metrics)
 	for (int i = 0; i < JSL_COUNTS_LABELS + 7; i++) {
 		snprintf(name, sizeof(name), "f%d", i);
 		jsl_counts_add(&counts, jsl_counts_open(&counts, &e), 200, false, 1);
+		jsl_counts_add_wake(&counts, jsl_counts_open(&counts, &e));
 	}
 	jsl_counts_metrics(&counts, buf);
 	evbuffer_add(buf, "", 1);
 	text = (const char *)evbuffer_pullup(buf, -1);
 	ck_assert(strstr(text, "calls_total{function=\"f99\"} 1\n") != NULL);
 	ck_assert(strstr(text, "calls_total{function=\"_other\"} 7\n") != NULL);
+	ck_assert(strstr(text, "wakes_total{function=\"f99\"} 1\n") != NULL);
+	ck_assert(strstr(text, "wakes_total{function=\"_other\"} 7\n") != NULL);
 	ck_assert(strstr(text, "f100") == NULL);
 	evbuffer_free(buf);
 	end_counts();

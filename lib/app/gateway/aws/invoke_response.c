@@ -26,7 +26,7 @@ struct invoke {
 	bool wants_log; /* and may see it */
 	/* The end of the call. */
 	const char *error; /* X-Amz-Function-Error, a constant; NULL: it has succeeded */
-	uint64_t run_us, start_us;
+	uint64_t run_us, start_us, wake_us;
 	struct jsl_blob *payload; /* while the worker sends the log; owned */
 };
 
@@ -176,7 +176,7 @@ static void set_log(struct jsl_exchange *x, struct jsl_log_tail *tail)
 	struct invoke *invoke = invoke_of(x);
 	char text[JSL_LOG_TAIL_TEXT_MAX];
 
-	jsl_log_tail_end(tail, invoke->run_us, invoke->start_us, text);
+	jsl_log_tail_end(tail, invoke->run_us, invoke->start_us, invoke->wake_us, text);
 	jsl_http_set(x->req, "X-Amz-Log-Result", text);
 }
 
@@ -257,6 +257,7 @@ void jsl_aws_respond_handler(struct jsl_exchange *x, const struct jsl_invocation
 	jsl_call_set_facts(x, a);
 	invoke->run_us = a->result.run_us;
 	invoke->start_us = a->start_us;
+	invoke->wake_us = a->wake_us;
 	if (answered && a->result.code >= 400)
 		invoke->error = "Handled";
 	call->failed = answered && a->result.code >= 500;

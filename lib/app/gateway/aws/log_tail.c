@@ -54,7 +54,7 @@ void jsl_log_tail_add(struct jsl_log_tail *t, struct jsl_bytes text)
 }
 
 void jsl_log_tail_end(struct jsl_log_tail *t, uint64_t run_us, uint64_t start_us,
-		      char ret_text[JSL_LOG_TAIL_TEXT_MAX])
+		      uint64_t wake_us, char ret_text[JSL_LOG_TAIL_TEXT_MAX])
 {
 	size_t first = 0;
 
@@ -62,6 +62,8 @@ void jsl_log_tail_end(struct jsl_log_tail *t, uint64_t run_us, uint64_t start_us
 	      t->request_id, t->request_id, (double)run_us / 1000);
 	if (start_us > 0)
 		print(t, "Init Duration: %.2f ms\t", (double)start_us / 1000);
+	if (wake_us > 0) /* as with Lambda's SnapStart */
+		print(t, "Restore Duration: %.2f ms\t", (double)wake_us / 1000);
 	append(t, "\n", 1);
 	while (jsl_utf8_is_tail(t->bytes[first]))
 		first++;

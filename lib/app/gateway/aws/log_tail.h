@@ -24,8 +24,11 @@ void jsl_log_tail_begin(struct jsl_log_tail *t, const char *request_id,
 /** Add @text, and a newline if it lacks one. The oldest bytes make room. */
 void jsl_log_tail_add(struct jsl_log_tail *t, struct jsl_bytes text);
 
-/** Write the tail in base64. It begins with a whole character. @start_us 0: warm. */
+/**
+ * Write the tail in base64. It begins with a whole character. @start_us and @wake_us are
+ * 0 unless the call has waited for a start or a wake.
+ */
 void jsl_log_tail_end(struct jsl_log_tail *t, uint64_t run_us, uint64_t start_us,
-		      char ret_text[JSL_LOG_TAIL_TEXT_MAX]);
+		      uint64_t wake_us, char ret_text[JSL_LOG_TAIL_TEXT_MAX]);
 
 #endif

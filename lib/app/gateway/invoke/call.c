@@ -89,6 +89,8 @@ static void take_end(void *arg, const struct jsl_invocation_end *end)
 	if (end->answer.result.stream == NULL)
 		c->invocation = NULL;
 	c->cold |= end->answer.cold;
+	if (end->answer.woken)
+		jsl_counts_add_wake(&x->gateway->counts, c->counts);
 	c->on_end(x, end);
 }
 
@@ -135,8 +137,12 @@ void jsl_call_set_facts(struct jsl_exchange *x, const struct jsl_message_answer 
 
 	end = jsl_decimal(jsl_call_of(x)->version, stpcpy(lines, "JSL-Version: "));
 	end = stpcpy(end, a->cold ? "\r\nJSL-Cold: true" : "\r\nJSL-Cold: false");
+	if (a->woken)
+		end = stpcpy(end, "\r\nJSL-Woken: true");
 	end = put_duration(end, "\r\nServer-Timing: queue;dur=", a->queue_us);
 	end = put_duration(end, ", start;dur=", a->start_us);
+	if (a->woken)
+		end = put_duration(end, ", wake;dur=", a->wake_us);
 	end = put_duration(end, ", run;dur=", a->result.run_us);
 	end = stpcpy(end, "\r\n");
 	jsl_http_set_lines(x->req, (struct jsl_bytes){lines, (size_t)(end - lines)});

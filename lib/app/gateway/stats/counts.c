@@ -153,6 +153,17 @@ void jsl_counts_add(struct jsl_counts *c, struct jsl_key id, int status, bool co
 		add(&c->others, status, cold, us);
 }
 
+void jsl_counts_add_wake(struct jsl_counts *c, struct jsl_key id)
+{
+	struct jsl_function_counts *f = get(c, id);
+
+	if (f == NULL)
+		return;
+	f->step.wakes++;
+	if (f->label == JSL_COUNTS_LABELS)
+		c->others.wakes++;
+}
+
 void jsl_counts_begin_stream(struct jsl_counts *c, struct jsl_key id)
 {
 	struct jsl_function_counts *f = get(c, id);
@@ -197,6 +208,7 @@ static struct jsl_tally total(const struct jsl_function_counts *f)
 	t.calls += f->step.calls;
 	t.errors += f->step.errors;
 	t.cold_starts += f->step.cold_starts;
+	t.wakes += f->step.wakes;
 	for (size_t i = 0; i < JSL_COUNT(t.took); i++)
 		t.took[i] += f->step.took[i];
 	t.took_us += f->step.took_us;
@@ -312,6 +324,11 @@ static void put_cold_starts(struct evbuffer *out, const char *name,
 	put_number(out, name, s, s->tally.cold_starts);
 }
 
+static void put_wakes(struct evbuffer *out, const char *name, const struct series *s)
+{
+	put_number(out, name, s, s->tally.wakes);
+}
+
 static void put_instances(struct evbuffer *out, const char *name, const struct series *s)
 {
 	put_number(out, name, s, s->instances);
@@ -359,6 +376,8 @@ static const struct metric {
 	 "Calls with a 5xx, and failed scheduled runs", put_errors},
 	{"function_cold_starts_total", "counter", "Calls that have waited for a new JVM",
 	 put_cold_starts},
+	{"function_wakes_total", "counter",
+	 "Calls that have waited for an instance to wake", put_wakes},
 	{"function_call_seconds", "histogram", "From the end of a request to its answer",
 	 put_latency},
 	{"function_instances", "gauge", "Instances in the whole cluster", put_instances},

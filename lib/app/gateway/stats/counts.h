@@ -25,7 +25,7 @@ struct evbuffer;
 struct jsl_function_counts;
 
 struct jsl_tally {
-	uint64_t calls, errors, cold_starts;
+	uint64_t calls, errors, cold_starts, wakes;
 	uint64_t took[JSL_COUNTS_BOUNDS + 1], took_us, longest_us;
 };
 
@@ -72,6 +72,9 @@ size_t jsl_counts_label(const struct jsl_counts *c, struct jsl_key id);
 /** Count a call that was answered with @status after @us. */
 void jsl_counts_add(struct jsl_counts *c, struct jsl_key id, int status, bool cold,
 		    uint64_t us);
+
+/** Count that a call has waited for its instance to wake. */
+void jsl_counts_add_wake(struct jsl_counts *c, struct jsl_key id);
 
 /** Count a streamed response. It has @failed if the function or its worker cut it off. */
 void jsl_counts_begin_stream(struct jsl_counts *c, struct jsl_key id);
