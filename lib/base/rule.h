@@ -397,6 +397,9 @@ enum jsl_rule {
 	JSL_RULE_W20_GRACE,        /* they are not closed before it */
 	JSL_RULE_W20_DELETED,      /* a deletion closes streams */
 	JSL_RULE_W20_HOSTING,      /* so does the loss of hosting */
+	JSL_RULE_W26_PREFER,       /* a wake comes before a cold start */
+	JSL_RULE_W26_STAY,         /* parts follow the instances that hibernate */
+	JSL_RULE_W26_AGREE,        /* gateways agree on these instances */
 	JSL_RULE_W3_NESTED,        /* starting callers leave a core to their target */
 	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */
 	JSL_RULE_W8_HELD,          /* nor does it wait for one that drains */

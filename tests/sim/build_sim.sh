@@ -48,6 +48,11 @@ sources() {
 		return
 		;;
 	pool*) echo "$src"/lib/{base/*,app/functions/pool/*}.c "$src/tests/unit/test_$1.c" && return ;;
+	router*)
+		echo "$src"/lib/{base/*,app/functions/{model/placement,router/*},request/stream}.c
+		echo "$src/tests/unit/test_$1.c"
+		return
+		;;
 	operator | linear) world_sources && echo "$src"/tests/sim/{linear,operator_*,options}.c ;;
 	store) store_sources && echo "$src"/tests/sim/{store/{aliaser,intruder,students,test_sim_store},options}.c && return ;;
 	domains | schedule | rollouts) store_sources && echo "$src"/tests/sim/{store/test_sim_"$1",options}.c && return ;;

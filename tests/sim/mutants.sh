@@ -16,12 +16,13 @@ JOBS=$(nproc)
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
 # "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
-# Neither have "needs" and the unit suites whose names begin with "pool" or "store_".
+# Neither have "needs" and the unit suites whose names begin with "pool", "router" or "store_".
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
 none|queue|200|nothing
 none|needs|0|nothing
+none|router_sleep|0|nothing
 none|request|2000|nothing
 none|gossip|30|nothing
 none|cluster|1000|nothing
@@ -486,6 +487,9 @@ W20_BUSY|pool_streams|0|an instance with streams is not idle
 W20_REPLACED|pool_streams|0|streams leave a replaced version
 W20_DELETED|pool_streams|0|a deletion closes streams
 W20_HOSTING|pool_streams|0|so does the loss of hosting
+W26_PREFER|router_sleep|0|a wake comes before a cold start
+W26_STAY|router_sleep|0|parts follow hibernating instances
+W26_AGREE|router_sleep|0|probes of the workers passed over
 W3_NESTED|pool_nested|0|callers leave a core to their target
 W8_CALLERS|pool_nested|0|a target evicts no busy caller
 W8_HELD|pool_nested|0|nor waits for one that drains

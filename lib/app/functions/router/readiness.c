@@ -73,6 +73,17 @@ static bool prefers_start(const struct jsl_seating *s, const struct jsl_seat *be
 	return ready->wait_us >= s->startup_us;
 }
 
+/* W26. A wake replaces a start at @best, unless that has begun and delays no call. */
+static struct jsl_seat *prefer_sleeper(const struct jsl_seating *s, struct jsl_seat *best,
+				       const struct jsl_seat *ready)
+{
+	struct jsl_seat *sleeper = jsl_seating_sleeper(s);
+
+	if (sleeper == NULL || (ready != NULL && best->instances > 0))
+		return best;
+	return sleeper;
+}
+
 struct jsl_choice jsl_readiness_choose(struct jsl_seating *s, uint64_t now_us,
 				       uint64_t since_us)
 {
@@ -83,6 +94,8 @@ struct jsl_choice jsl_readiness_choose(struct jsl_seating *s, uint64_t now_us,
 	if (s->edition != s->roster->edition) /* there was no memory for the deal */
 		return (struct jsl_choice){0};
 	ready = find_ready(s);
+	if (best != NULL && JSL_RULE(W26_PREFER))
+		best = prefer_sleeper(s, best, ready);
 	if (best != NULL && ready != NULL)
 		prepare(s, now_us, best, ready);
 	if ((ready == NULL || ready->unhealthy || ready->wait_us > 0) &&

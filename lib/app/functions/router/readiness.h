@@ -6,6 +6,7 @@
  * Keeps calls on ready instances (W2). The seating says where a version should run. If
  * that seat has no healthy instance, a probe starts one there, and the calls go to a seat
  * that is ready meanwhile. A gateway that knows no such seat first searches for one.
+ * If the search finds only a sleeping instance, the call wakes it (W26).
  *
  * A search uses probes instead of the call itself, because probes run in parallel, have
  * no body, and can be lost without failing a POST (W5).

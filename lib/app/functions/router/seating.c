@@ -107,6 +107,20 @@ static void rank_all(struct jsl_seating *s)
 
 /* ---- dealing ---- */
 
+/* W26. Why a worker should have a part of a hibernating version, weakest first. */
+enum claim { NO_CLAIM, STARTING, SLEEPING, RUNNING };
+
+static enum claim claim_of(const struct jsl_seating *s, const struct jsl_seat *seat)
+{
+	if (!s->version.hibernate || seat == NULL || seat->cap == 0)
+		return NO_CLAIM;
+	if (seat->ready > 0)
+		return RUNNING;
+	if (seat->sleeping > 0)
+		return SLEEPING;
+	return seat->instances > 0 ? STARTING : NO_CLAIM;
+}
+
 /* A worker during a deal. */
 struct hand {
 	struct jsl_roster_worker *worker;
@@ -114,6 +128,7 @@ struct hand {
 	struct jsl_seat *seat; /* NULL: it has none yet */
 	bool takes;	       /* it may get a part */
 	bool usable, searched, kept;
+	enum claim claim;
 	uint32_t part;
 };
 
@@ -150,7 +165,9 @@ static void line_up(const struct jsl_seating *s, struct hand *hands)
 		if (seated < s->n_seats && s->seats[seated]->worker == h->worker)
 			h->seat = s->seats[seated++];
 		h->usable = can_serve(s, h);
-		h->searched = h->usable && usable < SEARCHED_MAX &&
+		h->claim = claim_of(s, h->seat);
+		h->searched = h->usable &&
+			      (usable < SEARCHED_MAX || h->claim != NO_CLAIM) &&
 			      jsl_roster_takes_probes(h->worker);
 		usable += h->usable;
 		h->takes = h->usable && !h->worker->draining;
@@ -177,6 +194,34 @@ static uint32_t give_out(struct hand *hands, size_t n, uint32_t left, bool withi
 		}
 	} while (left > 0 && left < before);
 	return left;
+}
+
+/* The last of the workers with the weakest claim to their parts, or NULL. */
+static struct hand *weakest_holder(struct hand *hands, size_t n)
+{
+	struct hand *found = NULL;
+
+	for (struct hand *h = hands; h < hands + n; h++)
+		if (h->part > 0 && !h->kept &&
+		    (found == NULL || h->claim <= found->claim))
+			found = h;
+	return found;
+}
+
+/* W26. An instance without a part would be replaced, and its sessions would be lost. */
+static void honour_claims(struct hand *hands, size_t n)
+{
+	for (struct hand *h = hands; h < hands + n; h++) {
+		struct hand *holder;
+
+		if (h->claim == NO_CLAIM || !h->takes || h->part > 0)
+			continue;
+		holder = weakest_holder(hands, n);
+		if (holder != NULL && holder->claim < h->claim) {
+			holder->part--;
+			h->part++;
+		}
+	}
 }
 
 /* Without a part, a seat stays for searches and its calls, or to remember a refusal. */
@@ -292,6 +337,8 @@ static int deal(struct jsl_seating *s)
 	left = give_out(hands, n, s->version.max_instances, JSL_RULE(W2_PASS));
 	s->cramped = left > 0;
 	give_out(hands, n, left, false);
+	if (JSL_RULE(W26_STAY))
+		honour_claims(hands, n);
 	err = replace_seats(s, hands, n);
 	free(hands);
 	if (err == 0)
@@ -316,7 +363,7 @@ static bool is_hot(const struct jsl_seating *s, uint64_t elapsed_us)
 			     s->ran_us / cores > elapsed_us);
 }
 
-/* Invite the first cold seat, unless a start is under way. */
+/* Invite a sleeper or else the first cold seat, unless a start is under way. */
 static void invite(struct jsl_seating *s)
 {
 	struct jsl_seat *first = NULL;
@@ -330,10 +377,21 @@ static void invite(struct jsl_seating *s)
 			continue;
 		if (seat->open > 0)
 			return;
-		first = seat;
+		if (first == NULL || first->sleeping == 0 || seat->sleeping > 0)
+			first = seat;
 	}
 	if (first != NULL)
 		first->invited = true;
+}
+
+/* The idle time of @seat has passed. A search will show whether it really sleeps. */
+static void expire(struct jsl_seating *s, struct jsl_seat *seat)
+{
+	if (s->version.hibernate && seat->instances > 0) {
+		seat->sleeping = 1;
+		s->edition = 0;
+	}
+	seat->instances = seat->ready = seat->healthy = 0;
 }
 
 static void review_seat(struct jsl_seating *s, struct jsl_seat *seat, uint64_t now_us)
@@ -345,7 +403,7 @@ static void review_seat(struct jsl_seating *s, struct jsl_seat *seat, uint64_t n
 		seat->stream_refusal = 0;
 	seat->warm = now_us < seat->warm_until_us || (seat->warm && seat->detached > 0);
 	if (!seat->warm && !seat->kept && seat->open == 0)
-		seat->instances = seat->ready = seat->healthy = 0;
+		expire(s, seat);
 	if (seat->part > 0 && seat->instances > 0 && seat->healthy == 0)
 		jsl_seating_probe(s, now_us, seat,
 				  0); /* no call will show its recovery */
@@ -361,6 +419,24 @@ static void review_seat(struct jsl_seating *s, struct jsl_seat *seat, uint64_t n
 	} else if (seat->closed_until_us != 0) {
 		seat->closed_until_us = 0;
 		s->edition = 0;
+	}
+}
+
+/*
+ * W26. Another gateway may use an instance that is earlier in the order than a part of
+ * this one. Without these probes both would keep theirs, and exceed max_instances.
+ */
+static void probe_passed_over(struct jsl_seating *s, uint64_t now_us)
+{
+	size_t with_part = 0;
+
+	for (size_t i = 0; with_part < s->n_leaves; i++) {
+		struct jsl_seat *seat = s->seats[i];
+
+		if (seat->part > 0)
+			with_part++;
+		else if (seat->searched)
+			jsl_seating_probe(s, now_us, seat, 0);
 	}
 }
 
@@ -386,6 +462,8 @@ static void review(struct jsl_seating *s, uint64_t now_us)
 	if (s->capped_at_us != 0 && now_us >= s->capped_at_us + caps_us &&
 	    JSL_RULE(W2_AGAIN))
 		lift_caps(s);
+	if (s->version.hibernate && JSL_RULE(W26_AGREE))
+		probe_passed_over(s, now_us);
 	if (whole) {
 		/* A burst that is shorter than a start would only get a useless instance.
 		 */
@@ -403,11 +481,16 @@ static void review(struct jsl_seating *s, uint64_t now_us)
 static void learn_room(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
 		       const struct jsl_message_answer *a)
 {
+	enum claim claim = claim_of(s, seat);
+
 	seat->heard_us = now_us;
 	seat->instances = a->instances;
 	seat->ready = a->ready;
 	seat->healthy = JSL_RULE(W2_HEALTHY) ? a->healthy : a->ready;
-	if (a->ready > 0)
+	seat->sleeping = a->sleeping;
+	if (claim_of(s, seat) != claim)
+		s->edition = 0;
+	if (a->ready > 0 || a->sleeping > 0)
 		s->startup_us = jsl_max(a->startup_ms * UINT64_C(1000), START_US);
 	seat->window = (uint32_t)jsl_min((uint64_t)seat->open + a->room,
 					 places(s, a->instances));
@@ -589,11 +672,26 @@ struct jsl_seat *jsl_seating_best(struct jsl_seating *s, uint64_t now_us)
 	return s->n_leaves > 0 ? s->tree[1] : NULL;
 }
 
+struct jsl_seat *jsl_seating_sleeper(const struct jsl_seating *s)
+{
+	struct jsl_seat *found = NULL;
+
+	for (size_t i = 0; i < s->n_seats; i++) {
+		struct jsl_seat *seat = s->seats[i];
+
+		if (claim_of(s, seat) == SLEEPING && seat->part > 0 &&
+		    seat->penalty_us == 0)
+			found = found != NULL ? jsl_seat_better(found, seat) : seat;
+	}
+	return found;
+}
+
 void jsl_seating_describe(struct jsl_seating *s,
 			  const struct jsl_version_settings *version)
 {
 	if (version->max_instances != s->version.max_instances ||
 	    version->min_instances != s->version.min_instances ||
+	    version->hibernate != s->version.hibernate ||
 	    version->needs != s->version.needs || version->rollout != s->version.rollout)
 		s->edition = 0;
 	s->version = *version;

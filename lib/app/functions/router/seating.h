@@ -10,7 +10,8 @@
  * The seats with a part are the leaves of a tournament tree, so a warm call costs one
  * step for each level. The parts are dealt again only when the roster changes or a worker
  * refuses. A spare seat has no part, but may have instances from an earlier deal;
- * readiness.h uses those while the best seat is not ready.
+ * readiness.h uses those while the best seat is not ready. The parts of a version that
+ * hibernates follow its instances instead (W26).
  */
 
 #include "app/functions/router/roster.h"
@@ -28,11 +29,11 @@ struct jsl_seat {
 	uint32_t detached; /* its open streams, if the version is a server (W20) */
 	size_t leaf;	   /* its index in the tree; 0: it has no part */
 	bool usable;	   /* it has a part, or is a spare seat */
-	bool searched;	   /* it is early enough in the order that a search probes it */
+	bool searched;	   /* a search probes it */
 
 	/* From its answers. */
 	uint64_t heard_us;
-	uint32_t instances, ready, healthy;
+	uint32_t instances, ready, healthy, sleeping;
 	uint32_t window;  /* a call finds a free place while `open` is below this */
 	uint32_t foreign; /* the places that calls of other gateways have */
 	uint64_t warm_until_us;
@@ -106,6 +107,9 @@ void jsl_seating_describe(struct jsl_seating *s,
 
 /** The best seat with a part, ready or not, or NULL. It may change n_seats. */
 struct jsl_seat *jsl_seating_best(struct jsl_seating *s, uint64_t now_us);
+
+/** W26. The best seat that has a part and must wake an instance for a call, or NULL. */
+struct jsl_seat *jsl_seating_sleeper(const struct jsl_seating *s);
 
 /** A call goes to @seat, which stays until jsl_seating_leave(). */
 void jsl_seating_enter(struct jsl_seating *s, struct jsl_seat *seat);
