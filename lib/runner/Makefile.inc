@@ -12,7 +12,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/files/collect.c %D%/files/collect.h \
 	%D%/files/feed.c %D%/files/feed.h \
 	%D%/files/files.c %D%/files/files.h \
-	%D%/files/image.h \
+	%D%/files/image.c %D%/files/image.h \
 	%D%/files/spool.c %D%/files/spool.h \
 	%D%/files/stage.c %D%/files/stage.h \
 	%D%/files/tempdir.c %D%/files/tempdir.h \
@@ -86,6 +86,14 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/sandbox/cgroup.c %D%/sandbox/cgroup.h \
 	%D%/sandbox/child.c %D%/sandbox/child.h \
 	%D%/sandbox/pid_ns.c %D%/sandbox/pid_ns.h
+
+# jsl-pager runs outside the sandbox. Only this program needs liblz4.
+pkglibexec_PROGRAMS += %D%/jsl-pager
+%C%_jsl_pager_SOURCES = %D%/pager/jsl-pager.c %D%/pager/pager.h %D%/pager/pager_proto.h \
+	%D%/pager/disk.c %D%/pager/record.c %D%/pager/reply.c %D%/pager/restore.c \
+	%D%/pager/save.c %D%/pager/scan.c
+%C%_jsl_pager_CFLAGS = $(AM_CFLAGS) $(PAGER_CFLAGS) -pthread
+%C%_jsl_pager_LDADD = $(PAGER_LIBS)
 
 # jsl-box is never sanitized: it is pid 1 of a box, and what it links is loaded there.
 pkglibexec_PROGRAMS += %D%/jsl-box

@@ -99,7 +99,7 @@ export OBJECT_FLAGS="${cflags[*]} -fPIC -fvisibility=hidden -I. -Iinclude -Ilib 
 (
 	cd "$later"
 	printf '%s\n' lib/*/*.c lib/runner/*/*.c "$JSL_BUILD"/proto/*.pb-c.c |
-		grep -v '^lib/runner/box/' |
+		grep -vE '^lib/runner/(box|pager|twin)/' |
 		xargs -P "$(nproc)" -I{} bash -c 'object {}' || exit
 	# shellcheck disable=SC2046,SC2086
 	$CC -shared -o new/libjsl.so.0 -Wl,-soname,libjsl.so.0 -Wl,--version-script=lib/libjsl.map \

@@ -181,6 +181,8 @@ io_long += %D%/test_runner_streaming
 %C%_test_runner_streaming_SOURCES = %D%/test_runner_streaming.c $(instance_fixture)
 io_tests += %D%/test_runner_uptime
 %C%_test_runner_uptime_SOURCES = %D%/test_runner_uptime.c $(instance_fixture) $(fake_clock)
+io_tests += %D%/test_runner_image
+%C%_test_runner_image_SOURCES = %D%/test_runner_image.c $(fake_clock)
 io_tests += %D%/test_runner_owner
 %C%_test_runner_owner_SOURCES = %D%/test_runner_owner.c $(instance_fixture) $(fake_clock)
 # Timeouts of a minute or longer; tests/timers.txt lists them.

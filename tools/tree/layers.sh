@@ -22,6 +22,7 @@ lib/io/writer        | base io                                     | libc
 lib/io               | base journal request                        | libc event openssl
 lib/runner/box       | base                                        | libc seccomp
 lib/runner/twin      | runner/box                                  | libc
+lib/runner/pager     | base                                        | libc openssl lz4
 lib/runner           | base request io runner                      | libc event
 lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
 lib/app/files        | base                                        | pure protobuf
@@ -46,7 +47,7 @@ TABLE
 # and those before it. The files at the top of the part come last.
 cat >"$tmp/order" <<'ORDER'
 lib/app/store     | model client state objects leader api
-lib/runner        | box sandbox network host files jvm cds pool result job grading instance
+lib/runner        | box pager sandbox network host files jvm cds pool result job grading instance
 lib/app/functions | model router pool
 lib/app/peer      | files host restore
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
@@ -75,6 +76,7 @@ function library(h) {
 	if (h ~ /^jansson/) return "jansson"
 	if (h ~ /^curl\//) return "curl"
 	if (h ~ /^seccomp/) return "seccomp"
+	if (h ~ /^lz4\.h/) return "lz4"
 	if (h ~ /^zlib\.h/) return "zlib"
 	if (h ~ /^check\.h/) return "check"
 	return ""

@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_RUNNER_PAGER_H
+#define JSL_RUNNER_PAGER_H
+
+/*
+ * The parts of jsl-pager. An image is a sequence of records, each compressed and
+ * encrypted by itself, so that threads can restore them in any order. Every record is a
+ * chunk of pages, except for the last one, which is the index of the chunks.
+ *
+ * The process serves one request, so no function returns an error: it calls pager_fail().
+ */
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "runner/pager/pager_proto.h"
+
+enum {
+	PAGER_PAGE = 4096, /* bytes; also the alignment for direct I/O */
+	PAGER_CHUNK_PAGES = 256,
+	PAGER_CHUNKS_MAX = 1 << 15 /* 32 GB of pages */
+};
+
+/** Its record ends after the last page that is in use. */
+struct pager_chunk {
+	uint64_t n_pages;
+	uint64_t addresses[PAGER_CHUNK_PAGES];
+	uint8_t pages[PAGER_CHUNK_PAGES][PAGER_PAGE];
+};
+
+/** Its record ends after the last extent that is in use. */
+struct pager_index {
+	uint64_t n_chunks;
+	struct jsl_pager_extent chunks[PAGER_CHUNKS_MAX];
+};
+
+/* reply.c */
+
+/** Send @reply, with @files unless that is NULL. Then wipe @reply and exit. */
+__attribute__((noreturn)) void pager_finish(struct jsl_pager_reply *reply,
+					    const struct jsl_pager_files *files);
+
+/** Report -errno @err with a formatted reason, and exit. Any thread may call this. */
+__attribute__((noreturn, format(printf, 2, 3))) void pager_fail(int err,
+								const char *format, ...);
+
+/** Fail with errno and the reason "cannot ACTION: ...". */
+__attribute__((noreturn)) void pager_cannot(const char *action);
+
+/** Returns zeroed memory, aligned to a page, which lasts until the process exits. */
+void *pager_allocate(size_t size);
+
+/* scan.c */
+
+/** Receives the address of a page. If it is @anonymous, a drop fills it with zeros. */
+typedef void (*pager_page_fn)(void *arg, uint64_t address, bool anonymous);
+
+/**
+ * Call @fn for each written page of a private, writable mapping. Returns a sealed memory
+ * file (given) with a struct jsl_pager_range for each mapping that has such a page.
+ */
+int pager_scan(pager_page_fn fn, void *arg);
+
+/* record.c */
+
+/** Converts between data and records. Each thread needs its own. */
+struct pager_codec {
+	const uint8_t *key; /* borrowed */
+	uint8_t *record;    /* as it is on the disk */
+};
+
+void pager_codec_init(struct pager_codec *codec, const uint8_t *key);
+
+/** The bytes that a record occupies on the disk. */
+size_t pager_record_size(const struct jsl_pager_extent *extent);
+
+/** Encode a chunk or an index into codec->record. Use each @offset only once. */
+struct jsl_pager_extent pager_encode(struct pager_codec *codec, uint64_t offset,
+				     const void *data, size_t size);
+
+/** Authenticate codec->record, and decode it into at most @size bytes. */
+void pager_decode(struct pager_codec *codec, const struct jsl_pager_extent *extent,
+		  void *ret_data, size_t size);
+
+/* disk.c */
+
+/** Returns a new file without a name (given) in @dir. */
+int pager_create(const char *dir);
+
+/** Write @record, provided that the limits of @request allow it. */
+void pager_write(int fd, const struct jsl_pager_request *request,
+		 const struct jsl_pager_extent *extent, const uint8_t *record);
+
+void pager_read(int fd, const struct jsl_pager_extent *extent, uint8_t *ret_record);
+
+/* save.c and restore.c */
+
+void pager_save(const struct jsl_pager_request *request,
+		struct jsl_pager_reply *ret_reply, struct jsl_pager_files *ret_files);
+void pager_restore(const struct jsl_pager_secret *secret);
+
+#endif
