@@ -374,6 +374,53 @@ START_TEST(closes_all_with_the_sandbox)
 }
 END_TEST
 
+START_TEST(w23_delivers_the_last_bytes_before_the_reset)
+{
+	struct ends open, late;
+
+	world_init();
+	open = open_ends(&world.box);
+	ck_assert(jsl_runner__relay_flush(world.box.relay));
+	late.program = enter_backlog(&world.box);
+	world.stats.relay_sent_bytes = 0;
+	put(open.program, "open");
+	put(late.program, "late");
+	RUN_UNTIL(world.base, jsl_runner__relay_flush(world.box.relay));
+	jsl_runner__relay_suspend(world.box.relay);
+	ck_assert_uint_eq(world.stats.relay_sent_bytes, 8);
+	late.server = accept_from(world.listener);
+	expect(late.server, "late");
+	expect(open.server, "open");
+	expect_end(open.server, ECONNRESET);
+	expect_end(open.program, ECONNRESET);
+	close_ends(open);
+	close_ends(late);
+	world_deinit();
+}
+END_TEST
+
+START_TEST(w23_accepts_nothing_while_it_is_suspended)
+{
+	struct ends e;
+
+	world_init();
+	jsl_runner__relay_suspend(world.box.relay);
+	e.program = enter_backlog(&world.box);
+	event_base_loop(world.base, EVLOOP_NONBLOCK);
+	ck_assert_uint_eq(world.stats.relay_open, 0);
+	jsl_runner__relay_resume(world.box.relay);
+	e.server = accept_from(world.listener);
+	close_ends(e);
+
+	jsl_runner__relay_suspend(world.box.relay);
+	e.program = enter_backlog(&world.box);
+	sandbox_end(&world.box);
+	ck_assert_uint_eq(world.stats.relay_open, 0);
+	close(e.program);
+	world_deinit();
+}
+END_TEST
+
 SUITE_MAIN("relay_copy", changes_neither_epoll_nor_a_timer_for_a_message,
 	   keeps_the_order_for_slow_readers, keeps_a_half_close,
 	   passes_a_reset_on_after_the_last_bytes, notices_a_reset_after_a_half_close,
@@ -381,4 +428,5 @@ SUITE_MAIN("relay_copy", changes_neither_epoll_nor_a_timer_for_a_message,
 	   serves_a_part_of_the_connections_in_each_pass,
 	   delivers_what_a_program_wrote_before_its_end,
 	   counts_an_ended_connection_until_the_server_has_its_bytes,
-	   closes_all_with_the_sandbox)
+	   closes_all_with_the_sandbox, w23_delivers_the_last_bytes_before_the_reset,
+	   w23_accepts_nothing_while_it_is_suspended)

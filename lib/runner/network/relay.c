@@ -103,30 +103,42 @@ static int watch_gates(struct jsl_runner__relay *relay)
 
 	for (size_t i = 0; err == 0 && i < relay->n_gates; i++)
 		err = jsl_io_watch_set(relay->watches, &relay->gates[i].listener,
-				       EPOLLIN);
+				       relay->is_suspended ? 0 : EPOLLIN);
 	return err;
 }
 
 /* A program may connect, write and end before the relay has accepted the connection. */
+static void accept_waiting(struct jsl_runner__gate *gate)
+{
+	if (gate->relay->is_suspended)
+		return;
+	for (size_t n = gate->relay->n_connections; n < JSL_RUNNER__CONNECTIONS_MAX; n++)
+		if (accept_one(gate) < 0)
+			break;
+}
+
 static void close_gate(struct jsl_runner__gate *gate)
 {
 	struct jsl_runner__relay *relay = gate->relay;
 
-	for (size_t n = relay->n_connections; n < JSL_RUNNER__CONNECTIONS_MAX; n++)
-		if (accept_one(gate) < 0)
-			break;
+	accept_waiting(gate);
 	jsl_io_watch_close(relay->watches, &gate->listener);
 	relay->net->free_fds++;
 }
 
 /* ---- the relay ---- */
 
-static void destroy(struct jsl_runner__relay *relay)
+static void reset_connections(struct jsl_runner__relay *relay)
 {
-	assert(relay->lingers);
 	jsl_list_foreach_safe (it, &relay->connections)
 		jsl_runner__connection_free(
 			jsl_container_of(it, struct jsl_runner__connection, link), true);
+}
+
+static void destroy(struct jsl_runner__relay *relay)
+{
+	assert(relay->lingers);
+	reset_connections(relay);
 	event_del(&relay->timer);
 	jsl_io_watches_free(relay->watches);
 	relay->net->free_fds++;
@@ -218,6 +230,36 @@ void jsl_runner__relay_free(struct jsl_runner__relay *relay)
 	event_del(&relay->timer);
 	if (relay->n_connections == 0 || event_add(&relay->timer, &linger) < 0)
 		destroy(relay);
+}
+
+bool jsl_runner__relay_flush(struct jsl_runner__relay *relay)
+{
+	if (relay == NULL)
+		return true;
+	for (size_t i = 0; i < relay->n_gates; i++)
+		accept_waiting(&relay->gates[i]);
+	jsl_list_foreach (it, &relay->connections)
+		if (jsl_runner__connection_is_sending(
+			    jsl_container_of(it, struct jsl_runner__connection, link)))
+			return false;
+	return true;
+}
+
+void jsl_runner__relay_suspend(struct jsl_runner__relay *relay)
+{
+	if (relay == NULL)
+		return;
+	relay->is_suspended = true;
+	(void)watch_gates(relay);
+	reset_connections(relay);
+}
+
+void jsl_runner__relay_resume(struct jsl_runner__relay *relay)
+{
+	if (relay == NULL)
+		return;
+	relay->is_suspended = false;
+	(void)watch_gates(relay);
 }
 
 void jsl_runner__relays_end(struct jsl_runner__network *net)

@@ -50,7 +50,21 @@ int jsl_runner__relay_new(struct jsl_runner__relay **ret_relay,
  */
 void jsl_runner__relay_free(struct jsl_runner__relay *relay);
 
-/** Stop those deliveries. All relays must have been freed. */
+/* ---- hibernation (W23). For a NULL relay, there is nothing to do. ---- */
+
+/**
+ * The program is stopped: accept its waiting connections. Returns true if all bytes that
+ * it has written have been delivered. Otherwise ask again later.
+ */
+bool jsl_runner__relay_flush(struct jsl_runner__relay *relay);
+
+/** Reset all connections. Until _resume(), none is accepted, not even by _free(). */
+void jsl_runner__relay_suspend(struct jsl_runner__relay *relay);
+void jsl_runner__relay_resume(struct jsl_runner__relay *relay);
+
+/* ---- all relays ---- */
+
+/** Stop the deliveries that follow _free(). All relays must have been freed. */
 void jsl_runner__relays_end(struct jsl_runner__network *net);
 
 #endif

@@ -11,7 +11,10 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
+
+#include <linux/sockios.h>
 
 #include "base/cleanup.h"
 #include "base/clock.h"
@@ -77,6 +80,19 @@ void jsl_runner__connection_drop_input(struct jsl_runner__connection *c)
 		return;
 	jsl_stream_on_readable(c->streams.input, NULL, NULL);
 	jsl_stream_unref(jsl_steal(&c->streams.input));
+}
+
+static bool has_queued(const struct jsl_runner__side *side, unsigned long queue)
+{
+	int bytes = 0;
+
+	return side->watch.fd >= 0 && ioctl(side->watch.fd, queue, &bytes) == 0 &&
+	       bytes > 0;
+}
+
+bool jsl_runner__connection_is_sending(const struct jsl_runner__connection *c)
+{
+	return has_queued(&c->program, SIOCINQ) || has_queued(&c->server, SIOCOUTQ);
 }
 
 static void close_streams(struct jsl_runner__connection *c)

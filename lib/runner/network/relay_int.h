@@ -43,6 +43,7 @@ struct jsl_runner__relay {
 	struct jsl_io_watches *watches;
 	struct event timer; /* ends a pause of the listeners, or the lingering */
 	bool lingers;	    /* its sandbox has ended */
+	bool is_suspended;  /* its program hibernates */
 	jsl_runner__note_fn note;
 	void *arg;
 	struct jsl_list connections;
@@ -90,6 +91,8 @@ struct jsl_runner__connection *jsl_runner__connection_new(struct jsl_runner__gat
 							  int fd);
 /** Release the stream of the bytes for the program, if there is one. */
 void jsl_runner__connection_drop_input(struct jsl_runner__connection *c);
+/** True if bytes of the program have not reached the server or the service's stream. */
+bool jsl_runner__connection_is_sending(const struct jsl_runner__connection *c);
 /** Let close() reset the socket @fd, which may be -1. */
 void jsl_runner__reset_at_close(int fd);
 /** Close both sockets, with a reset if @reset is true, and free the connection. */
