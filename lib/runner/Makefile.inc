@@ -5,6 +5,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/runner_check.c \
 	%D%/runner_int.h \
 	%D%/schedule.c %D%/schedule.h \
+	%D%/sleep_check.c %D%/sleep_check.h \
 	%D%/cds/archive_file.c %D%/cds/archive_file.h \
 	%D%/cds/archives.c %D%/cds/archives.h \
 	%D%/cds/builder.c %D%/cds/builder.h \
@@ -33,6 +34,8 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/instance_int.h \
 	%D%/instance/life.c \
 	%D%/instance/lines.c %D%/instance/lines.h \
+	%D%/instance/sleep.c %D%/instance/sleep.h \
+	%D%/instance/sleep_sequence.c %D%/instance/sleep_sequence.h \
 	%D%/instance/stream_frames.c \
 	%D%/instance/streamed.c %D%/instance/streamed.h \
 	%D%/instance/streams.c %D%/instance/streams.h \

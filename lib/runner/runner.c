@@ -56,6 +56,9 @@ static int configure(struct jsl_runner *r, const struct jsl_runner_opts *opts,
 	if (err == 0)
 		err = find_files(r, opts, errmsg, size);
 	if (err == 0)
+		err = jsl_runner__images_init(&r->images, &r->host, opts->hibernation_dir,
+					      opts->hibernation_reserve_mb << 20);
+	if (err == 0)
 		err = jsl_runner__host_isolate(&r->host, opts->cgroup, errmsg, size);
 	if (err == 0)
 		jsl_runner__archives_init(&r->archives, &r->vms, opts, is_idle, r);
@@ -84,7 +87,7 @@ static void init(struct jsl_runner *r, const struct jsl_runner_opts *opts)
 			      r);
 	jsl_runner__jobs_init(&r->jobs, &r->pool, &r->source, &r->bundles,
 			      opts->class_cache_bytes);
-	jsl_runner__instances_init(&r->instances, &r->jobs);
+	jsl_runner__instances_init(&r->instances, &r->jobs, &r->images);
 }
 
 int jsl_runner_new(struct jsl_runner **ret_r, const struct jsl_runner_opts *given,
@@ -133,6 +136,7 @@ void jsl_runner_free(struct jsl_runner *r)
 	jsl_runner__instances_deinit(&r->instances);
 	jsl_runner__jobs_deinit(&r->jobs);
 	jsl_runner__vms_deinit(&r->vms);
+	jsl_runner__images_deinit(&r->images);
 	jsl_runner__pool_deinit(&r->pool);
 	jsl_runner__archives_deinit(&r->archives);
 	jsl_runner__bundles_deinit(&r->bundles); /* ends their feeds */

@@ -22,6 +22,7 @@
 #include "base/util.h"
 #include "runner/host/jdk.h"
 #include "runner/runner_int.h"
+#include "runner/sleep_check.h"
 
 enum { TRIAL_WALL_MS = 10000, TRIAL_GIVE_UP_S = 60 };
 
@@ -322,6 +323,13 @@ static void check_pid_ns(struct check *c, const struct jsl_runner *r)
 			 "process: the system allows no process namespace around bwrap");
 }
 
+static void check_hibernation(struct check *c, struct jsl_runner *r)
+{
+	struct jsl_runner__sleep_verdict verdict = jsl_runner__check_sleep(r, c->base);
+
+	say(c, "hibernation", verdict.ok, false, verdict.text);
+}
+
 static int trial(struct check *c, const struct jsl_runner_opts *opts)
 {
 	struct jsl_runner_opts own = *opts;
@@ -343,6 +351,8 @@ static int trial(struct check *c, const struct jsl_runner_opts *opts)
 		check_archive(c, opts, r);
 		err = run_trials(c, r);
 		check_pid_ns(c, r);
+		if (err == 0 && !c->missing && opts->hibernation_dir != NULL)
+			check_hibernation(c, r);
 	} else if (errmsg[0] != '\0') {
 		say(c, "runner", false, true, errmsg);
 	}

@@ -9,7 +9,7 @@
  *   sandbox   child processes, control groups and file permissions
  *   network   the relay for outbound connections
  *   host      the loop, the log, the limits and the JDKs
- *   files     stored files, bundles and temporary directories
+ *   files     stored files, bundles, images and temporary directories
  *   jvm       one JVM, which knows its owner only as a table of callbacks
  *   cds       class archives, and the owner of the JVM that builds one
  *   pool      the owner of JVMs that start or are idle
@@ -32,6 +32,7 @@ struct jsl_runner {
 	struct jsl_runner__source source;
 	struct jsl_runner__sink sink;
 	struct jsl_runner__bundles bundles;
+	struct jsl_runner__images images;
 	struct jsl_runner__vms vms;
 	struct jsl_runner__archives archives;
 	struct jsl_runner__pool pool;

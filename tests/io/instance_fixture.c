@@ -45,6 +45,25 @@ void keep_degraded(void *arg, const char *why)
 	snprintf(t->degraded, sizeof(t->degraded), "%s", why);
 }
 
+static void on_asleep(void *arg, const struct jsl_sleep_info *info)
+{
+	struct instance *t = arg;
+
+	ck_assert(t->sleep == SLEEP_DUE && !t->draining);
+	t->sleep = ASLEEP;
+	t->image_bytes = info->image_bytes;
+	t->may_retry = info->may_retry;
+	snprintf(t->why, sizeof(t->why), "%s", info->why);
+}
+
+static void on_awake(void *arg)
+{
+	struct instance *t = arg;
+
+	ck_assert(t->sleep == WAKE_DUE && !t->draining);
+	t->sleep = AWAKE;
+}
+
 static void copy_bytes(char *to, size_t size, struct jsl_bytes bytes)
 {
 	if (bytes.len > 0)
@@ -142,6 +161,9 @@ void instance_begin_spec(struct instance *t, struct fixture *f,
 	opts.on_head = t->opts.on_head;
 	opts.on_detach = t->opts.on_detach;
 	opts.max_streams = t->opts.max_streams;
+	opts.hibernate = t->opts.hibernate;
+	opts.on_asleep = on_asleep;
+	opts.on_awake = on_awake;
 	opts.on_log = on_log;
 	opts.on_end = on_end;
 	jsl_instance_free(t->i);
@@ -184,6 +206,29 @@ void wait_log(struct instance *t, const char *text)
 	while (strstr(t->log, text) == NULL && !t->ended)
 		turn(t->f);
 	expect_part(t->log, text);
+}
+
+void begin_sleep(struct instance *t, uint64_t max_image_bytes)
+{
+	ck_assert_int_eq(jsl_instance_hibernate(t->i, max_image_bytes), 0);
+	t->sleep = SLEEP_DUE;
+}
+
+void fall_asleep(struct instance *t, uint64_t max_image_bytes)
+{
+	begin_sleep(t, max_image_bytes);
+	while (t->sleep == SLEEP_DUE && !t->ended)
+		turn(t->f);
+	ck_assert_msg(!t->ended, "%s\n%s", t->message, t->log);
+}
+
+void wake(struct instance *t)
+{
+	ck_assert_int_eq(jsl_instance_wake(t->i), 0);
+	t->sleep = WAKE_DUE;
+	while (t->sleep == WAKE_DUE && !t->ended)
+		turn(t->f);
+	ck_assert_msg(!t->ended, "%s\n%s", t->message, t->log);
 }
 
 void expect_degraded(struct instance *t, const char *why)

@@ -47,6 +47,10 @@ struct instance {
 	char message[256], detail[1024];
 	char log[4096]; /* the first lines, as "STREAM REQUEST TEXT" */
 	size_t n_notes;
+	enum { AWAKE, SLEEP_DUE, ASLEEP, WAKE_DUE } sleep;
+	uint64_t image_bytes; /* this and the next two: from the last on_asleep */
+	bool may_retry;
+	char why[256];
 	void (*after_answer)(struct instance *t); /* may be NULL */
 };
 
@@ -71,6 +75,11 @@ void turn(struct fixture *f);
 void wait_ready(struct instance *t);
 void wait_end(struct instance *t);
 void wait_log(struct instance *t, const char *text);
+
+/** These need t->opts.hibernate. Only the first does not wait for its callback. */
+void begin_sleep(struct instance *t, uint64_t max_image_bytes);
+void fall_asleep(struct instance *t, uint64_t max_image_bytes);
+void wake(struct instance *t);
 
 /** For t->opts.on_degraded, which is NULL by default. */
 void keep_degraded(void *arg, const char *why);

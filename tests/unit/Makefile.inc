@@ -57,7 +57,7 @@ EXTRA_DIST += %D%/gossip_one.h
 unit_tests += %D%/test_runner_archive %D%/test_runner_archive_key \
 	%D%/test_runner_calls %D%/test_runner_cgroup %D%/test_runner_classes \
 	%D%/test_runner_frame %D%/test_runner_output %D%/test_runner_result
-unit_tests += %D%/test_runner_streams
+unit_tests += %D%/test_runner_streams %D%/test_sleep_sequence
 %C%_test_runner_streams_SOURCES = %D%/test_runner_streams.c $(fake_agent)
 unit_tests += %D%/test_box_filter %D%/test_runner_judgement %D%/test_runner_sockets \
 	%D%/test_runner_dump %D%/test_runner_health %D%/test_runner_tests

@@ -18,6 +18,7 @@
 #include "base/format.h"
 #include "base/log.h"
 #include "base/util.h"
+#include "runner/box/box_proto.h"
 #include "runner/host/host.h"
 #include "runner/network/relay.h"
 
@@ -140,6 +141,21 @@ static int find_file(char **ret_path, const char *given, const char *installed,
 	return 0;
 }
 
+/** Without the file, instances still start, and the check of hibernation names it. */
+static int find_twin(struct jsl_runner__host *host)
+{
+	const char *slash = strrchr(host->box, '/');
+	int dir_len = slash != NULL ? (int)(slash + 1 - host->box) : 0;
+	jsl_autofree char *path =
+		jsl_format("%.*s" JSL_RUNNER__TWIN_FILE, dir_len, host->box);
+
+	if (path == NULL)
+		return -ENOMEM;
+	if (JSL_HAS_TWIN && access(path, R_OK) == 0)
+		host->twin = jsl_steal(&path);
+	return 0;
+}
+
 static int find_groups(struct jsl_runner__host *host, enum jsl_cgroup wanted,
 		       char *errmsg, size_t size)
 {
@@ -228,6 +244,7 @@ void jsl_runner__host_deinit(struct jsl_runner__host *host)
 	free(host->bwrap);
 	free(host->box);
 	free(host->jar);
+	free(host->twin);
 }
 
 int jsl_runner__host_find(struct jsl_runner__host *host,
@@ -247,6 +264,8 @@ int jsl_runner__host_find(struct jsl_runner__host *host,
 	if (err == 0)
 		err = find_file(&host->box, opts->box, JSL_PKGLIBEXECDIR "/jsl-box",
 				errmsg, size);
+	if (err == 0)
+		err = find_twin(host);
 	return err;
 }
 

@@ -25,6 +25,7 @@
 #define JSL_RUNNER__RUN_MB_MIN	    16
 #define JSL_RUNNER__LAYERS_MAX	    20
 #define JSL_RUNNER__FILTER_LAYER    "system-call-filter"
+#define JSL_RUNNER__TWIN_FILE	    "jsl-twin.so" /* in the directory of jsl-box */
 
 /** What this worker offers in the application profile. */
 struct jsl_runner__applications {

@@ -195,6 +195,9 @@ static bool take_report(struct jsl_instance *i, const struct jsl_runner__report 
 	case JSL_FRAME_PROBED:
 		jsl_runner__health_probed(&i->health, report->probe);
 		return i->job->health_path != NULL;
+	case JSL_FRAME_PREPARED:
+		jsl_runner__life_prepared(i, report->id, now);
+		return true;
 	case JSL_FRAME_SYNCED: jsl_runner__life_synced(i, report->id); return true;
 	default: return true;
 	}
@@ -295,6 +298,20 @@ static void on_limit(void *arg, enum jsl_box_limit limit)
 	tell_soon(i);
 }
 
+static void on_sleep_change(void *arg)
+{
+	jsl_runner__life_settle(arg, instance_now_us());
+	tell_soon(arg);
+}
+
+static void on_sleep(void *arg, const struct jsl_box_message *m, int *fds, size_t n)
+{
+	struct jsl_instance *i = arg;
+
+	jsl_runner__sleep_take(&i->sleep, m, fds, n);
+	on_sleep_change(i);
+}
+
 /** Set the result of the job. Returns 0; -ENOMEM; 1: the sandbox was lost, try again. */
 static int explain_end(struct jsl_instance *i)
 {
@@ -326,6 +343,8 @@ static void on_vm_exit(void *arg)
 	i->input.bytes -= jsl_min(i->input.bytes, jsl_runner__vm_unread(i->vm));
 	i->calls.blind = i->vm->frames_bad;
 	jsl_runner__diagnose_exit(i->job);
+	if (i->vm->exit.used.hit == JSL_BOX_HIT_CPU)
+		jsl_runner__life_explain_cpu(i);
 	jsl_runner__job_vm_ended(i->job, explain_end(i));
 }
 
@@ -337,6 +356,7 @@ static void on_release(void *arg)
 		jsl_runner__life_end_dump(i, -ESHUTDOWN, instance_now_us());
 	i->peak_bytes = jsl_instance_peak_memory(i);
 	i->cpu_us = jsl_instance_cpu_us(i);
+	jsl_runner__sleep_deinit(&i->sleep);
 	jsl_runner__gauges_unmap(&i->gauges);
 	jsl_runner__cpu_share_leave(&i->cpu);
 	jsl_runner__streams_close(&i->streams, instance_now_us());
@@ -357,9 +377,24 @@ static const struct jsl_runner__vm_ops instance_ops = {
 	.on_note = on_note,
 	.on_denied = on_denied,
 	.on_limit = on_limit,
+	.on_sleep = on_sleep,
 	.on_exit = on_vm_exit,
 	.on_release = on_release,
 };
+
+static void init_sleep(struct jsl_instance *i)
+{
+	const struct jsl_runner__sleep_opts opts = {
+		.vm = i->vm,
+		.input = &i->input,
+		.images = i->set->images,
+		.wall_ms = i->job->limits.wall_ms,
+		.on_change = on_sleep_change,
+		.arg = i,
+	};
+
+	jsl_runner__sleep_init(&i->sleep, &opts);
+}
 
 static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 {
@@ -368,6 +403,7 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 
 	i->vm = jvm->vm;
 	i->input.unsent = i->vm->to_vm;
+	init_sleep(i);
 	i->streams.opts.max_streams = jsl_runner__stream_capacity(&i->vm->profile);
 	if (err == 0)
 		err = jsl_runner__vm_serve(i->vm, i->opts.concurrency, job->limits.cpu_ms,
@@ -419,6 +455,23 @@ static void tell_degraded(struct jsl_instance *i)
 		i->opts.on_degraded(i->opts.arg, i->health.degraded);
 }
 
+static void tell_sleep(struct jsl_instance *i)
+{
+	char why[sizeof(i->sleep.why)]; /* the callback may free the instance */
+	const struct jsl_sleep_info info = {
+		.image_bytes = i->sleep.image_bytes,
+		.duration_us = jsl_now_us() - i->sleep.since_us,
+		.why = memcpy(why, i->sleep.why, sizeof(why)),
+		.may_retry = i->sleep.may_retry,
+	};
+
+	i->sleep.sequence.is_untold = false;
+	if (is_awake(i) && i->opts.on_awake != NULL)
+		i->opts.on_awake(i->opts.arg);
+	else if (!is_awake(i) && i->opts.on_asleep != NULL)
+		i->opts.on_asleep(i->opts.arg, &info);
+}
+
 static void tell_news(struct jsl_instance *i, const struct jsl_runner__news *news)
 {
 	if (news->head.stream != NULL)
@@ -453,7 +506,7 @@ static bool tell_next(struct jsl_instance *i)
 	struct jsl_runner__news news;
 	struct jsl_runner__call call;
 	struct jsl_runner__dump *dump;
-	bool healthy;
+	bool healthy, takes_calls = i->state == READY && is_awake(i);
 
 	if (line != NULL) {
 		tell_line(i, line);
@@ -461,10 +514,11 @@ static bool tell_next(struct jsl_instance *i)
 		tell_change(i, &i->ready_due, i->opts.on_ready);
 	} else if (i->draining_due) {
 		tell_change(i, &i->draining_due, i->opts.on_draining);
-	} else if (i->state == READY && jsl_runner__health_pop_degraded(&i->health)) {
+	} else if (i->state == READY && i->sleep.sequence.is_untold) {
+		tell_sleep(i);
+	} else if (takes_calls && jsl_runner__health_pop_degraded(&i->health)) {
 		tell_degraded(i);
-	} else if (i->state == READY &&
-		   jsl_runner__health_pop_change(&i->health, &healthy)) {
+	} else if (takes_calls && jsl_runner__health_pop_change(&i->health, &healthy)) {
 		tell_health(i, healthy);
 	} else if (jsl_runner__streams_pop(&i->streams, &news)) {
 		tell_news(i, &news);
@@ -585,6 +639,7 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 	i->job->done = on_job_done;
 	i->job->arg = i;
 	i->job->concurrency = i->opts.concurrency;
+	i->job->hibernates = i->opts.hibernate != 0;
 	if (i->job->is_server && i->opts.on_head != NULL)
 		i->job->streams = (uint32_t)i->opts.max_streams;
 	if (i->job->launch != NULL)
@@ -671,9 +726,11 @@ static void detach(struct jsl_instance *i)
 }
 
 void jsl_runner__instances_init(struct jsl_runner__instances *set,
-				struct jsl_runner__jobs *jobs)
+				struct jsl_runner__jobs *jobs,
+				struct jsl_runner__images *images)
 {
 	set->jobs = jobs;
+	set->images = images;
 	jsl_list_init(&set->all);
 	jsl_runner__cpu_shares_init(&set->shares, jobs->host);
 }
@@ -738,6 +795,8 @@ int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *given, void
 		return -EINVAL;
 	if (i->state != READY)
 		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
+	if (!is_awake(i))
+		return -EAGAIN;
 	if ((call.flags & JSL_CALL_WEBSOCKET) != 0 && !i->job->is_server) {
 		call.flags &= ~JSL_CALL_WEBSOCKET; /* a handler cannot upgrade */
 		call.stream = NULL;
@@ -755,6 +814,45 @@ void jsl_instance_stop(struct jsl_instance *i)
 		jsl_runner__life_settle(i, instance_now_us());
 	else
 		jsl_runner__job_finish(i->job, JSL_STATUS_OK);
+}
+
+void jsl_instance_kill(struct jsl_instance *i)
+{
+	if (i->vm == NULL) {
+		jsl_instance_stop(i);
+		return;
+	}
+	jsl_runner__life_drain(i, JSL_STATUS_OK, "");
+	i->ready_due = i->draining_due = i->runs_hooks = false;
+	jsl_runner__vm_stop(i->vm, JSL_STOP_DISMISSED);
+}
+
+int jsl_instance_hibernate(struct jsl_instance *i, uint64_t max_image_bytes)
+{
+	int err;
+
+	if (i->opts.hibernate == 0)
+		return -EINVAL;
+	if (i->state != READY)
+		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
+	if (jsl_runner__calls_are_running(&i->calls) || !jsl_list_empty(&i->calls.ahead))
+		return -EBUSY;
+	err = jsl_runner__life_hibernate(i, max_image_bytes);
+	if (err == 0)
+		on_sleep_change(i);
+	return err;
+}
+
+int jsl_instance_wake(struct jsl_instance *i)
+{
+	int err;
+
+	if (i->state != READY)
+		return i->state == STARTING ? -EALREADY : -ESHUTDOWN;
+	err = jsl_runner__life_wake(i, instance_now_us());
+	if (err == 0)
+		on_sleep_change(i);
+	return err;
 }
 
 void jsl_instance_abort_streams(struct jsl_instance *i, const char *why)
@@ -801,6 +899,8 @@ int jsl_instance_threads(struct jsl_instance *i,
 
 	if (i->vm == NULL)
 		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
+	if (!is_awake(i))
+		return -EHOSTDOWN;
 	err = i->dump == NULL ? jsl_runner__life_begin_dump(i, now) : 0;
 	if (err != 0)
 		return err;

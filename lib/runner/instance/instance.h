@@ -6,17 +6,20 @@
 
 #include <jsl/instance.h>
 
+#include "runner/files/image.h"
 #include "runner/instance/cpu_share.h"
 #include "runner/job/job.h"
 
 struct jsl_runner__instances {
 	struct jsl_runner__jobs *jobs;
+	struct jsl_runner__images *images;
 	struct jsl_list all;
 	struct jsl_runner__cpu_shares shares;
 };
 
 void jsl_runner__instances_init(struct jsl_runner__instances *set,
-				struct jsl_runner__jobs *jobs);
+				struct jsl_runner__jobs *jobs,
+				struct jsl_runner__images *images);
 
 /** Stop all instances, without callbacks. The application still has to free them. */
 void jsl_runner__instances_deinit(struct jsl_runner__instances *set);

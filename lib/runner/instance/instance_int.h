@@ -12,6 +12,7 @@
 #include "runner/instance/dump.h"
 #include "runner/instance/health.h"
 #include "runner/instance/instance.h"
+#include "runner/instance/sleep.h"
 #include "runner/instance/streams.h"
 #include "runner/job/diagnosis.h"
 
@@ -24,12 +25,14 @@ struct jsl_instance {
 	uint32_t shutdown_ms;
 	enum instance_state state;
 	struct jsl_runner_job *job; /* NULL: its result was delivered */
-	/* The next three members are set only while the instance owns a JVM. */
+	/* The next four members are set only while the instance owns a JVM. */
 	struct jsl_runner__vm *vm;
 	struct jsl_box_gauges *gauges;
 	struct jsl_runner__cpu_share cpu;
-	bool damaged;	 /* the next failure of a call is the reason of the end */
-	bool runs_hooks; /* at its end */
+	struct jsl_runner__sleep sleep;
+	uint64_t wake_cpu_us; /* its CPU time at its last wake; 0: it has not slept */
+	bool damaged;	      /* the next failure of a call is the reason of the end */
+	bool runs_hooks;      /* at its end */
 	bool ready_due, draining_due; /* callbacks */
 	struct jsl_runner__calls calls;
 	struct jsl_runner__streams streams;
@@ -61,6 +64,11 @@ static inline void tell_soon(struct jsl_instance *i)
 	event_active(&i->tell, EV_TIMEOUT, 0);
 }
 
+static inline bool is_awake(const struct jsl_instance *i)
+{
+	return i->sleep.sequence.phase == JSL_SLEEP_AWAKE;
+}
+
 /** Add a remark of the runner to the log. */
 __attribute__((format(printf, 2, 3))) void jsl_runner__life_note(struct jsl_instance *i,
 								 const char *fmt, ...);
@@ -90,6 +98,16 @@ void jsl_runner__life_synced(struct jsl_instance *i, uint32_t id);
 /** W6: take no new calls, and end after the others. The first reason counts. */
 void jsl_runner__life_drain(struct jsl_instance *i, enum jsl_status status,
 			    const char *message);
+
+/** W23: these implement jsl_instance_hibernate() and _wake() for a ready instance. */
+int jsl_runner__life_hibernate(struct jsl_instance *i, uint64_t max_image_bytes);
+int jsl_runner__life_wake(struct jsl_instance *i, uint64_t now);
+
+/** The agent has responded to the PREPARE with this @id. */
+void jsl_runner__life_prepared(struct jsl_instance *i, uint32_t id, uint64_t now);
+
+/** The JVM was killed for its CPU time. Add a note if hibernation may be the cause. */
+void jsl_runner__life_explain_cpu(struct jsl_instance *i);
 
 /** Set i->dump, and keep the JVM awake while it prints. Returns 0 or -ENOMEM. */
 int jsl_runner__life_begin_dump(struct jsl_instance *i, uint64_t now);

@@ -20,6 +20,7 @@
 
 enum {
 	IDLE_AFTER_US = 1000000,
+	CATCH_UP_SLACK_US = 1000000, /* CPU time, for the first calls after a wake */
 	SYNC_MIN_US = 2000000 /* for the agent to respond, even if wall_ms has passed */
 };
 
@@ -38,6 +39,14 @@ void jsl_runner__life_note(struct jsl_instance *i, const char *fmt, ...)
 
 /* ---- activity ---- */
 
+static void lower_activity(struct jsl_instance *i, enum jsl_runner__activity activity)
+{
+	jsl_runner__cpu_share_set(&i->cpu, activity);
+	jsl_runner__lines_flush(&i->lines);
+	i->streams.has_bulk = false;
+	jsl_runner__vm_widen(i->vm, false);
+}
+
 /** W7: an idle instance is frozen, unless its sockets forbid that. */
 static void go_idle(struct jsl_instance *i)
 {
@@ -45,13 +54,10 @@ static void go_idle(struct jsl_instance *i)
 
 	if (freezes)
 		jsl_runner__vm_tell(i->vm, JSL_BOX_FREEZE, 0);
-	jsl_runner__cpu_share_set(&i->cpu, freezes ? JSL_CPU_FROZEN : JSL_CPU_IDLE);
-	jsl_runner__lines_flush(&i->lines);
-	i->streams.has_bulk = false;
-	jsl_runner__vm_widen(i->vm, false);
+	lower_activity(i, freezes ? JSL_CPU_FROZEN : JSL_CPU_IDLE);
 }
 
-static void wake_up(struct jsl_instance *i)
+static void activate(struct jsl_instance *i)
 {
 	if (i->cpu.activity == JSL_CPU_ACTIVE)
 		return;
@@ -91,7 +97,7 @@ void jsl_runner__life_expect_return(struct jsl_instance *i, uint64_t now)
 	if (!i->job->is_server)
 		i->return_us = now + i->calls.wall_us;
 	i->sync_us = 0;
-	wake_up(i);
+	activate(i);
 }
 
 /** Returns true if the handler may still run. Without memory, nobody waits for it. */
@@ -119,7 +125,7 @@ int jsl_runner__life_begin_dump(struct jsl_instance *i, uint64_t now)
 	i->dump = jsl_runner__dump_new(&i->lines, now);
 	if (i->dump == NULL)
 		return -ENOMEM;
-	wake_up(i);
+	activate(i);
 	jsl_runner__vm_tell(i->vm, JSL_BOX_DUMP_THREADS, 0);
 	return 0;
 }
@@ -181,7 +187,7 @@ static void begin_hooks(struct jsl_instance *i, uint64_t now)
 {
 	i->hooks_us = now + (uint64_t)i->shutdown_ms * 1000;
 	jsl_runner__life_rest(i, now);
-	wake_up(i);
+	activate(i);
 	event_active(&i->flush, EV_TIMEOUT, 0);
 }
 
@@ -190,8 +196,89 @@ static void dismiss(struct jsl_instance *i, uint64_t now)
 {
 	if (!i->runs_hooks)
 		jsl_runner__vm_stop(i->vm, JSL_STOP_DISMISSED);
-	else if (i->hooks_us == 0 && !await_return(i, now))
+	else if (is_awake(i) && i->hooks_us == 0 && !await_return(i, now))
 		begin_hooks(i, now);
+}
+
+/* ---- hibernation ---- */
+
+int jsl_runner__life_hibernate(struct jsl_instance *i, uint64_t max_image_bytes)
+{
+	bool was_awake = is_awake(i);
+	int err = jsl_runner__sleep_begin(&i->sleep, max_image_bytes);
+
+	if (err == 0 && was_awake)
+		activate(i); /* the agent has to prepare */
+	return err;
+}
+
+void jsl_runner__life_prepared(struct jsl_instance *i, uint32_t id, uint64_t now)
+{
+	if (jsl_runner__sleep_prepared(&i->sleep, id))
+		jsl_runner__life_rest(i, now);
+}
+
+int jsl_runner__life_wake(struct jsl_instance *i, uint64_t now)
+{
+	int err = jsl_runner__sleep_wake(&i->sleep);
+
+	if (err != 0)
+		return err;
+	i->wake_cpu_us = jsl_box_gauge(&i->gauges->cpu_us);
+	jsl_runner__cpu_share_set(&i->cpu, JSL_CPU_ACTIVE);
+	jsl_runner__life_rest(i, now);
+	return 0;
+}
+
+void jsl_runner__life_explain_cpu(struct jsl_instance *i)
+{
+	uint64_t used_us = jsl_box_gauge(&i->gauges->cpu_us) - i->wake_cpu_us;
+	uint64_t limit_us = (uint64_t)i->job->limits.cpu_ms * 1000;
+
+	if (i->wake_cpu_us != 0 && used_us < 2 * limit_us + CATCH_UP_SLACK_US)
+		jsl_runner__life_note(
+			i,
+			"the instance ran out of CPU time after it woke, perhaps because "
+			"timers with a fixed rate were catching up on their missed "
+			"runs; use a fixed delay, or turn hibernation off");
+}
+
+static void stop_instead(struct jsl_instance *i)
+{
+	jsl_runner__life_note(i, "the instance stops instead of hibernating, because %s",
+			      i->sleep.why);
+	jsl_runner__life_drain(i, JSL_STATUS_OK, "");
+	i->draining_due = true;
+}
+
+static void discard(struct jsl_instance *i)
+{
+	char message[JSL_RUNNER__SLEEP_WHY_SIZE + 64];
+
+	snprintf(message, sizeof(message), "The instance could not %s: %s",
+		 i->sleep.sequence.is_waking ? "wake" : "hibernate", i->sleep.why);
+	if (i->runs_hooks)
+		jsl_runner__life_note(i, "the shutdown hooks did not run. %s", message);
+	jsl_runner__life_drain(i, JSL_STATUS_INTERNAL, message);
+	i->runs_hooks = false;
+}
+
+/** Do what the phase asks of the instance. Each action may lead to a later one. */
+static void follow_sleep(struct jsl_instance *i, uint64_t now)
+{
+	const struct jsl_runner__sequence *q = &i->sleep.sequence;
+
+	if (q->phase == JSL_SLEEP_SETTLING && i->state == READY &&
+	    i->calls.n_places == 0 && i->dump == NULL && !await_return(i, now))
+		jsl_runner__sleep_settled(&i->sleep);
+	if (q->phase == JSL_SLEEP_REFUSED && i->state == READY)
+		stop_instead(i);
+	if (i->runs_hooks)
+		(void)jsl_runner__life_wake(i, now);
+	if (q->phase == JSL_SLEEP_LOST)
+		discard(i);
+	if (jsl_runner__sequence_is_asleep(q) && i->cpu.activity != JSL_CPU_FROZEN)
+		lower_activity(i, JSL_CPU_FROZEN);
 }
 
 /* ---- time ---- */
@@ -205,7 +292,7 @@ static uint64_t idle_deadline(const struct jsl_instance *i)
 {
 	if (i->state != READY || i->cpu.activity != JSL_CPU_ACTIVE ||
 	    i->calls.n_places > 0 || jsl_runner__calls_are_running(&i->calls) ||
-	    i->dump != NULL)
+	    i->dump != NULL || !is_awake(i))
 		return UINT64_MAX;
 	return i->rest_us + IDLE_AFTER_US;
 }
@@ -241,8 +328,13 @@ static void arm(struct jsl_instance *i, uint64_t now)
 
 void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now)
 {
+	if (!is_awake(i))
+		follow_sleep(i, now);
 	jsl_box_gauge_set(&i->gauges->calls, i->calls.n_places);
-	jsl_box_gauge_set(&i->gauges->streams, i->streams.n_unbounded);
+	/* Like a stream, the garbage collection for a sleep is exempt from cpu_ms. */
+	jsl_box_gauge_set(&i->gauges->streams,
+			  i->streams.n_unbounded +
+				  (i->sleep.sequence.phase == JSL_SLEEP_PREPARING));
 	if (i->state == DRAINING && !jsl_runner__calls_are_running(&i->calls))
 		dismiss(i, now);
 	arm(i, now);

@@ -40,6 +40,7 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 		return;
 	ret_profile->stack_mb = job->stack_mb;
 	ret_profile->streams = job->streams;
+	ret_profile->hibernates = job->hibernates;
 	ret_profile->unpacks = job->unpacks;
 	ret_profile->in_task = job->in_task;
 	ret_profile->files_id = job->files.id;

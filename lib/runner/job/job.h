@@ -107,6 +107,7 @@ struct jsl_runner_job {
 	char *refusal;	      /* why it may not run on this worker; NULL: it may */
 	uint32_t concurrency; /* calls that its limits allow for; 0: none */
 	uint32_t streams;     /* the same for the detached calls of a server */
+	bool hibernates;
 	bool has_input_file;
 	struct jsl_runner__bundle *bundle; /* NULL: no archive and no jars */
 	bool asked_bundle;		   /* to be unpacked or checked */

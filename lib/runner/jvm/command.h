@@ -22,8 +22,6 @@
 	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_RUNNER__JUNIT_JARS +     \
 	      2 * JSL_SPEC_FILES_MAX))
 
-#define JSL_RUNNER__TWIN_FILE "jsl-twin.so" /* in the directory of jsl-box */
-
 struct jsl_runner__command {
 	char *argv[JSL_RUNNER__ARGS_MAX + 1];
 	size_t n;

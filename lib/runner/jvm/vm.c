@@ -291,7 +291,7 @@ static void on_frames(evutil_socket_t fd, short what, void *arg)
 
 bool jsl_runner__vm_catch_up(struct jsl_runner__vm *vm)
 {
-	bool more = vm->frames.fd >= 0;
+	bool more = vm->frames.fd >= 0 && !vm->is_quarantined;
 
 	for (int i = 0; more && i < PIPE_PAGES; i++) /* a page has 64 KB at most */
 		more = read_frames(vm);
@@ -372,6 +372,19 @@ void jsl_runner__vm_hold_stdout(struct jsl_runner__vm *vm, bool held)
 		return;
 	vm->owner.holds_stdout = held;
 	(void)(held ? event_del(&vm->out.ev) : event_add(&vm->out.ev, NULL));
+}
+
+void jsl_runner__vm_quarantine(struct jsl_runner__vm *vm, bool on)
+{
+	struct jsl_runner__stream *streams[] = {&vm->frames, &vm->out, &vm->err};
+
+	if (vm->control < 0) /* it has ended, and nothing would close the streams */
+		return;
+	vm->is_quarantined = on;
+	for (size_t i = 0; i < JSL_COUNT(streams); i++)
+		if (streams[i]->fd >= 0)
+			(void)(on ? event_del(&streams[i]->ev)
+				  : event_add(&streams[i]->ev, NULL));
 }
 
 /** Read all that the pipe of stdout holds now, unless it is held. */
@@ -632,6 +645,23 @@ static void on_exited(struct jsl_runner__vm *vm, const struct jsl_box_message *m
 		vm->owner.ops->on_files(vm->owner.arg, m, e->fds, e->n_fds);
 }
 
+static void on_sleep(struct jsl_runner__vm *vm, const struct jsl_box_message *m,
+		     struct enclosure *e)
+{
+	if (vm->owner.ops->on_sleep != NULL)
+		vm->owner.ops->on_sleep(vm->owner.arg, m, e->fds, e->n_fds);
+}
+
+static void vm_abandon(struct jsl_runner__vm *vm)
+{
+	vm->frames_bad |= vm->frames.fd >= 0;
+	close_control(vm);
+	close_stream(&vm->frames);
+	end_output(&vm->out);
+	end_output(&vm->err);
+	check_end(vm);
+}
+
 static void on_control(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_runner__vm *vm = arg;
@@ -663,9 +693,13 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 		on_reached(vm, &m);
 	} else if (m.type == JSL_BOX_WANTS_WATCHER) {
 		on_wants_watcher(vm);
+	} else {
+		on_sleep(vm, &m, &e);
 	}
 	for (size_t i = 0; i < e.n_fds; i++)
 		jsl_io_close(&e.fds[i]);
+	if (vm->control < 0 && vm->is_quarantined)
+		vm_abandon(vm);
 	check_end(vm);
 }
 
@@ -681,16 +715,6 @@ static void on_child(evutil_socket_t fd, short what, void *arg)
 	if (vm->state != JSL_VM_ENDED)
 		wind_down(vm, JSL_VM_STOPPING);
 	jsl_runner__kick(vm->host);
-}
-
-static void vm_abandon(struct jsl_runner__vm *vm)
-{
-	vm->frames_bad |= vm->frames.fd >= 0;
-	close_control(vm);
-	close_stream(&vm->frames);
-	end_output(&vm->out);
-	end_output(&vm->err);
-	check_end(vm);
 }
 
 static void on_stdin(evutil_socket_t fd, short what, void *arg)

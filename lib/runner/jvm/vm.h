@@ -65,6 +65,8 @@ struct jsl_runner__vm_ops {
 	void (*on_setup_failed)(void *arg, const char *layer, const char *why);
 	/** The result of JSL_BOX_COLLECT. Set each of @fds that you keep to -1. */
 	void (*on_files)(void *arg, const struct jsl_box_message *m, int *fds, size_t n);
+	/** JSL_BOX_SUSPENDED, DROPPED or RESUMED has arrived. @fds as for on_files. */
+	void (*on_sleep)(void *arg, const struct jsl_box_message *m, int *fds, size_t n);
 	/** The JVM has ended, all of its output was delivered, and vm->exit is final. */
 	void (*on_exit)(void *arg);
 	/**
@@ -140,6 +142,7 @@ struct jsl_runner__vm {
 	struct jsl_runner__stream frames, out, err, setup;
 	uint8_t *wide;	 /* for reading frames while the pipes are wide, or NULL */
 	bool frames_bad; /* frames were malformed or lost */
+	bool is_quarantined;
 	struct jsl_runner__outbound outbound;
 	uint64_t account;  /* see jsl_runner__launch.owner */
 	uint32_t watchers; /* inotify instances that it may hold */
@@ -219,6 +222,12 @@ size_t jsl_runner__vm_unread(const struct jsl_runner__vm *vm);
 
 /** Stop reading its stdout, or resume. A box that has ended is always read. */
 void jsl_runner__vm_hold_stdout(struct jsl_runner__vm *vm, bool held);
+
+/**
+ * Stop reading its frames and output while it may lack pages (W23), or resume. If the JVM
+ * ends in quarantine, what it has written is discarded, even after a change of owner.
+ */
+void jsl_runner__vm_quarantine(struct jsl_runner__vm *vm, bool on);
 
 /**
  * Handle all frames that the JVM has written so far. This may call on_exit. Returns true

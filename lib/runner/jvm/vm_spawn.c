@@ -27,7 +27,9 @@
 #include "runner/jvm/vm_int.h"
 #include "runner/network/sockets.h"
 
-enum { CHILD_FDS = JSL_BOX_FD_ENVIRONMENT + 1 };
+enum { CHILD_FDS = JSL_BOX_FD_TWIN + 1 };
+
+_Static_assert(CHILD_FDS <= JSL_RUNNER__CHILD_FDS_MAX, "a child must get all of them");
 
 static int set_nonblocking(int fd)
 {
@@ -134,12 +136,24 @@ static int make_surroundings(const struct jsl_runner__launch *l, int *theirs)
 	return err;
 }
 
-/** The child's descriptors have no gaps, so an application gets all of them. */
-static size_t count_fds(const struct jsl_runner__profile *p)
+static int open_twin(const struct jsl_runner__host *host, int *theirs)
 {
-	if (p->application)
-		return CHILD_FDS;
-	return p->has_sockets ? JSL_BOX_FD_PASSWD : JSL_BOX_FD_HOSTS;
+	int err = open_file(host->twin, &theirs[JSL_BOX_FD_TWIN]);
+
+	for (int fd = JSL_BOX_FD_HOSTS; err == 0 && fd < JSL_BOX_FD_TWIN; fd++)
+		if (theirs[fd] < 0)
+			err = open_file("/dev/null", &theirs[fd]);
+	return err;
+}
+
+/** The child's descriptors have no gaps, so it gets all up to the last that it needs. */
+static size_t count_fds(const int *theirs)
+{
+	size_t n = CHILD_FDS;
+
+	while (n > JSL_BOX_FD_HOSTS && theirs[n - 1] < 0)
+		n--;
+	return n;
 }
 
 static int make_streams(struct jsl_runner__vm *vm, int *theirs)
@@ -184,10 +198,12 @@ static int make_ends(struct jsl_runner__vm *vm, int *theirs)
 		err = open_file(vm->host->jar, &theirs[JSL_BOX_FD_JAR]);
 	if (err == 0)
 		err = open_file(vm->host->box, &theirs[JSL_BOX_FD_SELF]);
-	if (err == 0 && count_fds(&vm->profile) > JSL_BOX_FD_HOSTS)
+	if (err == 0 && (vm->profile.has_sockets || vm->profile.application))
 		err = make_names(vm->profile.sockets, theirs);
 	if (err == 0 && vm->profile.application)
 		err = make_surroundings(vm->profile.launch, theirs);
+	if (err == 0 && jsl_runner__command_has_twin(vm->host, &vm->profile))
+		err = open_twin(vm->host, theirs);
 	vm->to_vm = evbuffer_new();
 	return err == 0 && vm->to_vm == NULL ? -ENOMEM : err;
 }
@@ -240,7 +256,7 @@ static int spawn(struct jsl_runner__vm *vm, int *theirs)
 	struct jsl_runner__host *host = vm->host;
 	struct jsl_runner__child_opts o = {
 		.fds = theirs,
-		.n_fds = count_fds(&vm->profile),
+		.n_fds = count_fds(theirs),
 		.drop = host->user.drop,
 		.uid = host->user.uid,
 		.gid = host->user.gid,

@@ -504,6 +504,14 @@ int jsl_runner__result_instance_ended(struct jsl_runner__result *res,
 {
 	struct jsl_runner__facts own = *f;
 
+	if (f->jvm.used.hit == JSL_BOX_HIT_CONTINUED)
+		return jsl_runner__result_set(
+			res, JSL_STATUS_INTERNAL,
+			"A signal continued the instance during its hibernation");
+	if (f->jvm.used.hit == JSL_BOX_HIT_TWIN)
+		return jsl_runner__result_set(
+			res, JSL_STATUS_INTERNAL,
+			"The instance did not release its memory for its hibernation");
 	/* An instance never ends well by itself, whatever its handler claims. */
 	own.ended = f->ended && f->outcome != JSL_RUN_RETURNED;
 	return jsl_runner__result_ran(res, &own, limits);
