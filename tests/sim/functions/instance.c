@@ -2,10 +2,12 @@
 /*
  * The model of jsl/instance.h, with the handlers of enum handler. An instance works on
  * `concurrency` calls at once. It holds further calls ahead, and gives them back
- * unstarted when it drains or ends.
+ * unstarted when it drains or ends, or when they have waited for too long.
  */
 
 #include <inttypes.h>
+
+#include <jsl/instance.h>
 
 #include "world.h"
 
@@ -144,15 +146,20 @@ static void conclude(struct world *w, struct request *q)
 	worker_answer(w, q);
 }
 
+static void put_back(struct world *w, struct request *q)
+{
+	jsl_list_remove(&q->running);
+	jsl_pool_put_back(q->worker->pool, w->now_us, &q->pooled);
+	if (q->cancelled)
+		worker_abandon(w, q);
+}
+
 static void drain(struct world *w, struct instance *i)
 {
 	i->draining = true;
 	jsl_pool_draining(i->worker->pool, w->now_us, i->pooled);
-	for (struct jsl_list *it; (it = jsl_list_pop_front(&i->ahead)) != NULL;) {
-		jsl_pool_put_back(i->worker->pool, w->now_us, &request_of(it)->pooled);
-		if (request_of(it)->cancelled)
-			worker_abandon(w, request_of(it));
-	}
+	jsl_list_foreach_safe (it, &i->ahead)
+		put_back(w, request_of(it));
 }
 
 static void crash(struct world *w, struct instance *i)
@@ -237,6 +244,23 @@ static void begin(struct world *w, struct instance *i, struct request *q)
 	      on_done, q);
 }
 
+static void on_ahead_timeout(struct world *w, struct node *n, void *arg)
+{
+	struct instance *i = arg;
+
+	(void)n;
+	jsl_list_foreach_safe (it, &i->ahead)
+		if (request_of(it)->ahead_until_us <= w->now_us)
+			put_back(w, request_of(it));
+}
+
+static void hold_ahead(struct world *w, struct instance *i, struct request *q)
+{
+	q->ahead_until_us = w->now_us + JSL_INSTANCE_AHEAD_MS * MS;
+	jsl_list_push_back(&i->ahead, &q->running);
+	after(w, JSL_INSTANCE_AHEAD_MS * MS, i->worker, on_ahead_timeout, i);
+}
+
 void instance_run(struct world *w, struct instance *i, struct request *q)
 {
 	i->called_us = w->now_us;
@@ -244,5 +268,5 @@ void instance_run(struct world *w, struct instance *i, struct request *q)
 		begin(w, i, q);
 	else if (expect(w, !q->pooled.has_stream,
 			"W20: a call with a stream is sent ahead"))
-		jsl_list_push_back(&i->ahead, &q->running);
+		hold_ahead(w, i, q);
 }

@@ -132,6 +132,7 @@ struct request {
 	bool pooled_now, cancelled;
 	struct instance *instance;
 	struct jsl_list running; /* in its instance */
+	uint64_t ahead_until_us;
 	struct jsl_message_answer answer;
 	struct jsl_message_answer head; /* if its kind is set, the answer ends a stream */
 	bool streaming, detached, done;
