@@ -400,6 +400,29 @@ enum jsl_rule {
 	JSL_RULE_W26_PREFER,       /* a wake comes before a cold start */
 	JSL_RULE_W26_STAY,         /* parts follow the instances that hibernate */
 	JSL_RULE_W26_AGREE,        /* gateways agree on these instances */
+	JSL_RULE_W25_LAST,         /* only the last instance hibernates */
+	JSL_RULE_W25_IDLE,         /* a busy instance does not hibernate */
+	JSL_RULE_W25_RESERVE,      /* a wake reserves its memory */
+	JSL_RULE_W25_HOLD,         /* no sample lowers that reservation */
+	JSL_RULE_W25_DISCARD,      /* a sleeping instance stops unwoken */
+	JSL_RULE_W25_CACHE,        /* a failed wake is no failed start */
+	JSL_RULE_W25_OUTDATED,     /* an outdated sleeper is discarded */
+	JSL_RULE_W25_EXPIRE,       /* a sleep has a maximum length */
+	JSL_RULE_W25_KEY,          /* a key's sleepers have a limit */
+	JSL_RULE_W25_WORKER,       /* a worker's sleepers have a limit */
+	JSL_RULE_W25_DISK,         /* images keep to their budget */
+	JSL_RULE_W25_SHARE,        /* owners share the disk */
+	JSL_RULE_W25_RETRY,        /* a frozen instance is saved later */
+	JSL_RULE_W25_FROZEN,       /* a frozen instance yields its memory */
+	JSL_RULE_W25_RESIDUE,      /* sleeping instances can be evicted */
+	JSL_RULE_W25_SPARE,        /* but only if they keep much memory */
+	JSL_RULE_W25_EARLY,        /* a victim hibernates if it can */
+	JSL_RULE_W25_TURN,         /* its turn is short */
+	JSL_RULE_W25_PROMISE,      /* no wake takes promised memory back */
+	JSL_RULE_W25_OVERDUE,      /* a slow hibernation blocks nobody */
+	JSL_RULE_W25_PARALLEL,     /* wakes do not queue like starts */
+	JSL_RULE_W25_HEADROOM,     /* memory is kept free for a wake */
+	JSL_RULE_W25_PATIENCE,     /* a call prefers a wake to a start */
 	JSL_RULE_W3_NESTED,        /* starting callers leave a core to their target */
 	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */
 	JSL_RULE_W8_HELD,          /* nor does it wait for one that drains */

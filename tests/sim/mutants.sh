@@ -48,6 +48,7 @@ none|pool|0|nothing
 none|pool_replace|0|nothing
 none|pool_streams|0|nothing
 none|pool_nested|0|nothing
+none|pool_sleep|0|nothing
 none|functions|200|nothing
 none|uploads|100|nothing
 none|store_catalog|0|nothing
@@ -495,6 +496,29 @@ W8_CALLERS|pool_nested|0|a target evicts no busy caller
 W8_HELD|pool_nested|0|nor waits for one that drains
 W8_GUEST|functions|1|it may start in the reserve
 W8_GUESTS|pool_nested|0|guests have limits
+W25_LAST|pool_sleep|0|only the last instance hibernates
+W25_IDLE|pool_sleep|0|a busy instance does not hibernate
+W25_RESERVE|pool_sleep|0|a wake reserves its memory
+W25_HOLD|pool_sleep|0|no sample lowers that reservation
+W25_DISCARD|pool_sleep|0|a sleeping instance stops unwoken
+W25_CACHE|pool_sleep|0|a failed wake is no failed start
+W25_OUTDATED|pool_sleep|0|an outdated sleeper is discarded
+W25_EXPIRE|pool_sleep|0|a sleep has a maximum length
+W25_KEY|pool_sleep|0|a key's sleepers have a limit
+W25_WORKER|pool_sleep|0|a worker's sleepers have a limit
+W25_DISK|pool_sleep|0|images keep to their budget
+W25_SHARE|pool_sleep|0|owners share the disk
+W25_RETRY|pool_sleep|0|a frozen instance is saved later
+W25_FROZEN|pool_sleep|0|a frozen instance yields its memory
+W25_RESIDUE|pool_sleep|0|sleeping instances can be evicted
+W25_SPARE|pool_sleep|0|but only if they keep much memory
+W25_EARLY|pool_sleep|0|a victim hibernates if it can
+W25_TURN|pool_sleep|0|its turn is short
+W25_PROMISE|pool_sleep|0|no wake takes promised memory back
+W25_OVERDUE|pool_sleep|0|a slow hibernation blocks nobody
+W25_PARALLEL|pool_sleep|0|wakes do not queue like starts
+W25_HEADROOM|pool_sleep|0|memory is kept free for a wake
+W25_PATIENCE|pool_sleep|0|a call prefers a wake to a start
 W9_LEFT|functions|1|a worker that left ends its calls
 W2_POOL|functions|200|a worker keeps to its part
 W3_LAZY|functions|1|a short wait starts no instance

@@ -19,16 +19,19 @@
 #define JVMS		  64
 #define CALLS		  4096
 #define END_MS		  10 /* from a STOP to the end */
+#define SAVE_MS		  1000
+#define WAKE_MS		  150
+#define THAW_MS		  5 /* a wake without an image */
 #define DRAIN_MS	  10000
 #define REPLACED_DRAIN_MS 30000
 #define NEVER		  UINT64_MAX
 
 struct version {
 	struct jsl_version_settings settings;
-	uint64_t start_ms, used_bytes;
-	bool fails, unable, exits, deleted;
+	uint64_t start_ms, save_ms, used_bytes;
+	bool fails, unable, exits, deleted, has_child, fails_to_wake;
 	uint64_t code_at;
-	unsigned starts, fetches, stops[JSL_POOL_STOP_END];
+	unsigned starts, fetches, hibernations, stops[JSL_POOL_STOP_END];
 	uint64_t started_at;	       /* the last start */
 	struct jsl_pool_report report; /* the last one of its candidate */
 };
@@ -36,7 +39,9 @@ struct version {
 struct jvm {
 	struct jsl_pool_instance *instance; /* NULL: unused */
 	uint64_t number, revision;
-	uint64_t ready_at, end_at;
+	uint64_t ready_at, asleep_at, awake_at, end_at;
+	uint64_t max_image_bytes;
+	bool is_asleep, has_image;
 	unsigned calls;
 };
 
@@ -106,6 +111,7 @@ static void begin_with(struct jsl_pool_opts opts)
 							      .memory_bytes = 100 * MB,
 							      .current = true},
 						 .start_ms = 300,
+						 .save_ms = SAVE_MS,
 						 .used_bytes = 100 * MB,
 						 .code_at = NEVER};
 }
@@ -126,6 +132,8 @@ static void start_jvm(const struct jsl_pool_action *a)
 			  .number = v->settings.number,
 			  .revision = v->settings.revision,
 			  .ready_at = v->fails ? NEVER : w.now + v->start_ms,
+			  .asleep_at = NEVER,
+			  .awake_at = NEVER,
 			  .end_at = v->fails || v->exits ? w.now + v->start_ms : NEVER};
 	jsl_pool_set_arg(a->instance, j);
 	v->starts++;
@@ -142,6 +150,7 @@ static void run_call(const struct jsl_pool_action *a)
 	c->revision = c->jvm->revision;
 	c->ends_at = w.now + c->run_ms;
 	c->jvm->calls++;
+	demand(!c->jvm->is_asleep, "W25: a sleeper gets a call");
 	demand(c->jvm->number == a->call->number, "a call runs in another version");
 }
 
@@ -156,6 +165,28 @@ static void cut_streams(const struct jsl_pool_action *a)
 	}
 }
 
+static void hibernate_jvm(const struct jsl_pool_action *a)
+{
+	struct version *v = version_of(a->number);
+	struct jvm *j = jsl_pool_arg(a->instance);
+
+	v->hibernations++;
+	j->is_asleep = true;
+	j->max_image_bytes = a->image_bytes;
+	j->asleep_at = w.now + v->save_ms;
+	if (v->has_child)
+		jsl_pool_cannot_hibernate(w.pool, j->instance);
+}
+
+static void wake_jvm(struct jvm *j)
+{
+	j->asleep_at = NEVER;
+	if (w.versions[j->number].fails_to_wake)
+		j->end_at = w.now + WAKE_MS;
+	else
+		j->awake_at = w.now + (j->has_image ? WAKE_MS : THAW_MS);
+}
+
 static void carry_out(const struct jsl_pool_action *a)
 {
 	struct version *v = version_of(a->number);
@@ -167,8 +198,8 @@ static void carry_out(const struct jsl_pool_action *a)
 	case JSL_POOL_CUT: cut_streams(a); break;
 	case JSL_POOL_START: start_jvm(a); break;
 	case JSL_POOL_REPORT: v->report = jsl_pool_report(w.pool, a->number); break;
-	case JSL_POOL_HIBERNATE:
-	case JSL_POOL_WAKE: break; /* max_sleeping is 0 */
+	case JSL_POOL_HIBERNATE: hibernate_jvm(a); break;
+	case JSL_POOL_WAKE: wake_jvm(jsl_pool_arg(a->instance)); break;
 	case JSL_POOL_FORGET:
 		if (!jsl_pool_is_candidate(a->number))
 			v->code_at = NEVER;
@@ -186,6 +217,8 @@ static void carry_out(const struct jsl_pool_action *a)
 	case JSL_POOL_STOP:
 		j = jsl_pool_arg(a->instance);
 		demand(j->calls == 0, "W9: an instance is stopped during a call");
+		demand(a->discard == (j->has_image && j->awake_at == NEVER),
+		       "W25: a stop wakes without memory, or skips the shutdown hooks");
 		j->end_at = w.now + END_MS;
 		v->stops[a->stop]++;
 		break;
@@ -249,13 +282,30 @@ static void put_back(struct call *c)
 	jsl_pool_put_back(w.pool, now_us(), &c->pooled);
 }
 
+static uint64_t memory_of(const struct jvm *j)
+{
+	return j->has_image ? 2 * MB : w.versions[j->number].used_bytes;
+}
+
 static void measure(void)
 {
 	for (struct jvm *j = w.jvms; j < w.jvms + JVMS; j++) {
 		if (j->instance != NULL)
-			jsl_pool_measured(w.pool, now_us(), j->instance,
-					  w.versions[j->number].used_bytes);
+			jsl_pool_measured(w.pool, now_us(), j->instance, memory_of(j));
 	}
+}
+
+static void fall_asleep(struct jvm *j)
+{
+	struct jsl_pool_sleep sleep = {.may_retry = true};
+	uint64_t image_bytes = memory_of(j) / 2;
+
+	j->asleep_at = NEVER;
+	j->has_image = image_bytes <= j->max_image_bytes;
+	sleep.image_bytes = j->has_image ? image_bytes : 0;
+	sleep.bytes = memory_of(j);
+	jsl_pool_asleep(w.pool, now_us(), j->instance, &sleep);
+	act();
 }
 
 /* The calls of a JVM that ends have not started. */
@@ -265,6 +315,14 @@ static void step_jvm(struct jvm *j)
 		j->ready_at = NEVER;
 		jsl_pool_ready(w.pool, now_us(), j->instance);
 		measure();
+		act();
+	}
+	if (j->asleep_at <= w.now)
+		fall_asleep(j);
+	if (j->awake_at <= w.now) {
+		j->awake_at = NEVER;
+		j->is_asleep = j->has_image = false;
+		jsl_pool_awake(w.pool, now_us(), j->instance);
 		act();
 	}
 	if (j->end_at > w.now)
@@ -319,8 +377,10 @@ static uint64_t next_event(void)
 	for (size_t n = 1; n < VERSIONS && w.has_leader; n++)
 		at = jsl_min(at, w.versions[n].code_at);
 	for (const struct jvm *j = w.jvms; j < w.jvms + JVMS; j++) {
-		if (j->instance != NULL)
-			at = jsl_min(at, jsl_min(j->ready_at, j->end_at));
+		if (j->instance == NULL)
+			continue;
+		at = jsl_min(at, jsl_min(j->ready_at, j->end_at));
+		at = jsl_min(at, jsl_min(j->asleep_at, j->awake_at));
 	}
 	for (size_t i = 0; i < w.n_calls; i++) {
 		if (w.calls[i].outcome == RUNS)
@@ -361,12 +421,12 @@ static uint32_t instances(uint64_t number)
 
 #define SETTINGS(n) w.versions[n].settings
 
-static void begin(void)
+static inline void begin(void)
 {
 	begin_with(usual_opts());
 }
 
-static void begin_with_memory(uint64_t mb)
+static inline void begin_with_memory(uint64_t mb)
 {
 	struct jsl_pool_opts opts = usual_opts();
 

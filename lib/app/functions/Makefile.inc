@@ -15,12 +15,14 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool/deadlines.c \
 	%D%/pool/evict.c \
 	%D%/pool/guests.c \
+	%D%/pool/hibernate.c \
 	%D%/pool/instances.c \
 	%D%/pool/plan.c \
 	%D%/pool/pool.c %D%/pool/pool.h \
 	%D%/pool/pool_int.h \
 	%D%/pool/probe.c \
 	%D%/pool/reserve.c \
+	%D%/pool/sleepers.c \
 	%D%/pool/streams.c \
 	%D%/pool/successors.c \
 	%D%/pool/versions.c \

@@ -14,6 +14,8 @@
 
 /* After this time without the code, a call tries another worker. */
 #define CODE_PATIENCE_US (3 * POOL_SECOND_US)
+/* W25. A call waits at least this long for a wake, because a start loses the state. */
+#define WAKE_PATIENCE_US (3 * POOL_SECOND_US)
 /* Calls go ahead after so many calls in a row that were so short. */
 #define SHORT_CALLS 16
 #define SHORT_US    1000
@@ -108,7 +110,7 @@ static uint32_t coming_instances(const struct jsl_pool_version *v)
 	uint32_t flawed = v->in_state[POOL_SERVING] - v->with_flaw[POOL_FLAWLESS];
 	uint32_t starting = v->in_state[POOL_STARTING];
 
-	return starting - (uint32_t)jsl_min(starting, flawed);
+	return starting - (uint32_t)jsl_min(starting, flawed) + v->in_state[POOL_WAKING];
 }
 
 struct jsl_pool_room jsl_pool_room(const struct jsl_pool *p, uint64_t number)
@@ -120,6 +122,7 @@ struct jsl_pool_room jsl_pool_room(const struct jsl_pool *p, uint64_t number)
 		return room;
 	room.ready = v->in_state[POOL_SERVING];
 	room.healthy = pool_healthy(v);
+	room.sleeping = pool_asleep(v);
 	room.startup_ms = (uint32_t)(v->start_us / 1000);
 	room.instances = room.ready + coming_instances(v);
 	room.places = free_places(v) + coming_instances(v) * v->settings.concurrency;
@@ -136,7 +139,7 @@ static enum jsl_pool_rejection hopeless(const struct jsl_pool *p, uint64_t now_u
 		return jsl_pool__adoptable(p, c->rollout) > 0 ? 0 : JSL_POOL_NOT_READY;
 	if (!has_code_for(v, c))
 		return v->gone ? JSL_POOL_GONE : 0;
-	if (pool_live(v) > 0)
+	if (pool_live(v) > 0 || v->sleeper != NULL)
 		return 0;
 	if (now_us < v->failures.until_us)
 		return v->unable ? JSL_POOL_UNABLE : JSL_POOL_START_FAILED;
@@ -183,8 +186,8 @@ void jsl_pool_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
 	struct jsl_pool_version *v;
 	enum jsl_pool_rejection why;
 
-	c->cold = c->streaming = c->detached = false;
-	c->queue_us = c->start_us = 0;
+	c->cold = c->woken = c->streaming = c->detached = false;
+	c->queue_us = c->start_us = c->wake_us = 0;
 	c->version = NULL;
 	c->instance = NULL;
 	c->since_us = now_us;
@@ -225,7 +228,7 @@ bool jsl_pool_cancel(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *
 	return true;
 }
 
-/* True if only starting instances can take @c, and the first began within its time. */
+/* True if @c needs a start or a wake, and the first one began within its time. */
 static bool awaits_first_start(const struct jsl_pool_version *v,
 			       const struct jsl_pool_call *c)
 {
@@ -234,8 +237,9 @@ static bool awaits_first_start(const struct jsl_pool_version *v,
 	jsl_list_foreach (it, &v->instances) {
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 
-		if (i->state == POOL_STARTING)
-			return i->started_us <= c->since_us + (uint64_t)c->wait_ms * 1000;
+		if (i->state < POOL_SERVING)
+			return pool_begin_of(i) <=
+			       c->since_us + (uint64_t)c->wait_ms * 1000;
 	}
 	return false;
 }
@@ -258,6 +262,9 @@ static enum jsl_pool_rejection verdict(uint64_t now_us, const struct jsl_pool_ve
 		return 0;
 	if (!has_code || !jsl_pool__has_code(v))
 		return waited_us >= CODE_PATIENCE_US ? JSL_POOL_NO_CODE : 0;
+	if (pool_asleep(v) > 0 && waited_us < jsl_max(WAKE_PATIENCE_US, v->start_us) &&
+	    JSL_RULE(W25_PATIENCE))
+		return 0;
 	if (instance < starting + (v->obstacle == 0))
 		return 0;
 	return v->obstacle != 0 ? v->obstacle : JSL_POOL_BUSY;
@@ -316,13 +323,24 @@ static struct jsl_pool_instance *choose(const struct jsl_pool *p,
 	return full != NULL ? full : busy;
 }
 
+/* @c has come before the end of the start or the wake of @i. */
+static void split_wait(struct jsl_pool_call *c, const struct jsl_pool_instance *i)
+{
+	uint64_t us = i->ready_us - jsl_max(c->since_us, pool_begin_of(i));
+
+	c->woken = i->has_slept;
+	c->cold = !c->woken && i->calls == 0;
+	c->wake_us = c->woken ? us : 0;
+	c->start_us = c->cold ? us : 0;
+	c->queue_us -= c->start_us + c->wake_us;
+}
+
 static void run(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
 		struct jsl_pool_instance *i)
 {
 	dequeue(p, now_us, c);
-	c->cold = i->calls == 0 && c->since_us <= i->ready_us;
-	c->start_us = c->cold ? i->ready_us - jsl_max(c->since_us, i->started_us) : 0;
-	c->queue_us -= c->start_us;
+	if (c->since_us <= i->ready_us)
+		split_wait(c, i);
 	c->instance = i;
 	i->running++;
 	i->version->progress_us = now_us;
@@ -428,8 +446,8 @@ void jsl_pool_put_back(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call
 	while (before != &v->queue && pool_call_of(before)->since_us <= c->since_us)
 		before = before->next;
 	v->short_calls = 0;
-	c->cold = false;
-	c->start_us = 0;
+	c->cold = c->woken = false;
+	c->start_us = c->wake_us = 0;
 	enqueue(p, v, c, before);
 	if (p->stopping)
 		reject(p, now_us, c, JSL_POOL_STOPPING);

@@ -32,14 +32,14 @@ static uint32_t count_busy(uint64_t now_us, const struct jsl_pool_version *v)
 	return busy;
 }
 
-/* The ready instances that the stored version already has of this revision. */
+/* The ready or sleeping instances that the stored version has of this revision. */
 static uint32_t count_existing(const struct jsl_pool *p, const struct jsl_pool_version *v)
 {
 	const struct jsl_pool_version *target = jsl_pool__find(p, v->candidacy.target);
 
 	if (target == NULL || target->revision != v->settings.revision)
 		return 0;
-	return target->with_flaw[POOL_FLAWLESS];
+	return target->with_flaw[POOL_FLAWLESS] + pool_asleep(target);
 }
 
 /* ---- offers ---- */

@@ -9,23 +9,29 @@
 #include "app/functions/pool/pool_int.h"
 #include "base/util.h"
 
+static uint64_t image_bytes_of(const struct jsl_pool_instance *i)
+{
+	return i->state == POOL_SLEEPING ? i->sleep.image_bytes : 0;
+}
+
 static void add_stats(struct jsl_pool_stats *s, const struct jsl_pool_version *v)
 {
 	s->waiting += v->waiting.calls;
+	s->starting += v->in_state[POOL_STARTING];
+	s->ending += v->in_state[POOL_DRAINING] + v->in_state[POOL_STOPPING];
+	s->hibernating += v->in_state[POOL_HIBERNATING];
+	s->sleeping += v->in_state[POOL_SLEEPING];
+	s->frozen += v->in_state[POOL_FROZEN];
+	s->waking += v->in_state[POOL_WAKING];
 	jsl_list_foreach (it, &v->instances) {
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 
-		if (i->state == POOL_STARTING)
-			s->starting++;
-		else if (i->state != POOL_SERVING)
-			s->ending++;
-		else if (pool_is_busy(i))
-			s->busy++;
-		else
-			s->idle++;
+		s->busy += i->state == POOL_SERVING && pool_is_busy(i);
+		s->idle += i->state == POOL_SERVING && !pool_is_busy(i);
 		s->running += i->running;
 		s->streams += i->streams;
 		s->memory_bytes += i->bytes;
+		s->image_bytes += image_bytes_of(i);
 	}
 }
 
@@ -45,12 +51,20 @@ struct jsl_pool_stats jsl_pool_stats(const struct jsl_pool *p, uint64_t number)
 
 static enum jsl_pool_instance_state state_of(const struct jsl_pool_instance *i)
 {
-	if (i->state > POOL_SERVING)
-		return JSL_POOL_IS_STOPPING;
-	if (i->role == POOL_CANDIDATE)
+	static const enum jsl_pool_instance_state states[POOL_STATE_END] = {
+		[POOL_STARTING] = JSL_POOL_IS_STARTING,
+		[POOL_WAKING] = JSL_POOL_IS_WAKING,
+		[POOL_HIBERNATING] = JSL_POOL_IS_HIBERNATING,
+		[POOL_SLEEPING] = JSL_POOL_IS_SLEEPING,
+		[POOL_FROZEN] = JSL_POOL_IS_FROZEN,
+		[POOL_DRAINING] = JSL_POOL_IS_STOPPING,
+		[POOL_STOPPING] = JSL_POOL_IS_STOPPING,
+	};
+
+	if (i->role == POOL_CANDIDATE && i->state < POOL_DRAINING)
 		return JSL_POOL_IS_CANDIDATE;
-	if (i->state == POOL_STARTING)
-		return JSL_POOL_IS_STARTING;
+	if (i->state != POOL_SERVING)
+		return states[i->state];
 	if (pool_flaw_of(i) > POOL_OUTDATED)
 		return JSL_POOL_IS_UNHEALTHY;
 	return pool_is_busy(i) ? JSL_POOL_IS_BUSY : JSL_POOL_IS_IDLE;
@@ -68,6 +82,10 @@ struct jsl_pool_instance_info jsl_pool_instance_info(const struct jsl_pool_insta
 		.streams = i->streams,
 		.calls = i->calls,
 		.bytes = i->bytes,
+		.image_bytes = image_bytes_of(i),
+		.asleep_since_us = pool_is_sleeper(i) ? i->sleep.since_us : 0,
+		.wakes = i->wakes,
+		.last_wake_us = i->last_wake_us,
 	};
 }
 
@@ -95,6 +113,22 @@ struct jsl_pool_version_info jsl_pool_version_info(const struct jsl_pool *p,
 	return info;
 }
 
+static const char *check_sleep(const struct jsl_pool_instance *i)
+{
+	bool has_image = i->sleep.image_bytes > 0;
+
+	if (pool_is_sleeper(i) != (i == i->version->sleeper))
+		return "W25: a version has a wrong or a second sleeper";
+	if (pool_is_sleeper(i) && i->role != POOL_REGULAR)
+		return "W25: a sleeper is an extra instance";
+	if (pool_is_sleeper(i) && i->revision != i->version->revision)
+		return "W25: an instance of an old revision sleeps";
+	if (i->state != POOL_HIBERNATING && i->state != POOL_WAKING &&
+	    has_image != (i->state == POOL_SLEEPING))
+		return "W25: the image of an instance does not match its state";
+	return NULL;
+}
+
 static const char *check_instance(const struct jsl_pool *p,
 				  const struct jsl_pool_instance *i)
 {
@@ -106,7 +140,7 @@ static const char *check_instance(const struct jsl_pool *p,
 	if (!jsl_list_empty(&i->victim))
 		return "an instance has stayed a victim";
 	if (pool_is_busy(i) && i->state != POOL_SERVING && i->state != POOL_DRAINING)
-		return "W9: an instance that starts or stops has a call";
+		return "W9: an instance that starts, sleeps or stops has a call";
 	if (i->detached + i->handshakes > i->streams ||
 	    i->streams > i->running + i->detached)
 		return "W20: the streams of an instance are miscounted";
@@ -128,7 +162,7 @@ static const char *check_instance(const struct jsl_pool *p,
 	if (jsl_pool__takes_calls(i) && i->running < v->settings.concurrency &&
 	    head != NULL && head->revision <= v->revision && jsl_list_empty(&v->runnable))
 		return "W3: a call waits beside a free place";
-	return NULL;
+	return check_sleep(i);
 }
 
 static const char *check_version(const struct jsl_pool *p,
@@ -205,5 +239,7 @@ const char *jsl_pool_check(const struct jsl_pool *p)
 		return "the queues of the pool are miscounted";
 	if (p->stopping && waiting.calls > 0)
 		return "W9: a call waits at a stopping worker";
+	if (jsl_pool__disk_bytes(p) > p->opts.hibernation_bytes)
+		return "W25: the images exceed their budget";
 	return NULL;
 }

@@ -6,6 +6,8 @@
  * minimum. Other instances go only if their owner is above its share of the memory or at
  * its limit. The owners with instances or waiting calls divide the memory by their
  * shares. Extra instances play no part in this; see reserve.c.
+ *
+ * A victim that may hibernate does so instead of stopping (W25).
  */
 
 #include <string.h>
@@ -13,9 +15,6 @@
 #include "app/functions/pool/pool_int.h"
 #include "base/rule.h"
 #include "base/util.h"
-
-/* Versions that compete for one place keep it for this time, so that both get on. */
-#define TURN_US POOL_SECOND_US
 
 struct search {
 	struct jsl_pool *pool;
@@ -29,8 +28,10 @@ struct search {
 
 static void add(struct pool_usage *u, const struct jsl_pool_instance *i)
 {
-	u->instances++;
+	u->instances += !pool_is_sleeper(i);
 	u->bytes += i->bytes;
+	if (pool_is_saving(i))
+		u->leaving_bytes += i->bytes;
 	if (i->state >= POOL_DRAINING) {
 		u->leaving++;
 		u->leaving_bytes += i->bytes;
@@ -46,7 +47,12 @@ static void count_instance(struct jsl_pool *p, const struct jsl_pool_instance *i
 	struct pool_owner *o = i->version->owner;
 
 	add(i->role == POOL_REGULAR ? &p->usage : &p->extra, i);
-	add(i->role == POOL_REGULAR ? &o->usage : &o->extra, i);
+	if (i->state == POOL_SLEEPING)
+		p->sleeping_bytes += i->bytes;
+	else
+		add(i->role == POOL_REGULAR ? &o->usage : &o->extra, i);
+	p->sleepers += pool_is_sleeper(i);
+	o->sleepers += pool_is_sleeper(i);
 	o->launching[i->role == POOL_GUEST ? POOL_REGULAR : i->role] +=
 		pool_is_launching(i);
 	if (i->role == POOL_GUEST)
@@ -56,11 +62,13 @@ static void count_instance(struct jsl_pool *p, const struct jsl_pool_instance *i
 void jsl_pool__count(struct jsl_pool *p)
 {
 	p->usage = p->extra = p->guests = (struct pool_usage){0};
-	p->shares = 0;
+	p->shares = p->sleeping_bytes = 0;
+	p->sleepers = 0;
 	jsl_list_foreach (it, &p->owners) {
 		struct pool_owner *o = pool_owner_of(it);
 
 		o->usage = o->extra = (struct pool_usage){0};
+		o->sleepers = 0;
 		memset(o->launching, 0, sizeof(o->launching));
 	}
 	jsl_map_foreach (node, &p->versions) {
@@ -75,12 +83,14 @@ void jsl_pool__count(struct jsl_pool *p)
 	}
 }
 
-static bool is_above_share(const struct jsl_pool *p, const struct pool_owner *o,
-			   uint64_t more_bytes)
+bool jsl_pool__is_above_share(const struct jsl_pool *p, const struct pool_owner *o,
+			      uint64_t more_bytes)
 {
 	uint64_t bytes = o->usage.bytes - o->usage.leaving_bytes + more_bytes;
+	uint64_t shared =
+		p->opts.memory_bytes - jsl_min(p->sleeping_bytes, p->opts.memory_bytes);
 
-	return bytes > p->opts.memory_bytes / jsl_max(p->shares, 1) * o->share;
+	return bytes > shared / jsl_max(p->shares, 1) * o->share;
 }
 
 /* True if @o must give up an instance that is in use. */
@@ -91,12 +101,13 @@ static bool must_yield(const struct search *s, const struct pool_owner *o)
 	if (s->only != NULL || !JSL_RULE(W8_SHARE))
 		return true;
 	if (v == NULL)
-		return is_above_share(s->pool, o, 0);
+		return jsl_pool__is_above_share(s->pool, o, 0);
 	if (v->owner == o)
-		return pool_live(v) == 0 && is_above_share(s->pool, o, s->bytes);
-	return is_above_share(s->pool, o, 0) &&
+		return pool_live(v) == 0 &&
+		       jsl_pool__is_above_share(s->pool, o, s->bytes);
+	return jsl_pool__is_above_share(s->pool, o, 0) &&
 	       (v->owner->usage.instances == 0 ||
-		!is_above_share(s->pool, v->owner, s->bytes));
+		!jsl_pool__is_above_share(s->pool, v->owner, s->bytes));
 }
 
 /* A minimum never evicts, not even by way of the reserve, unless it inherits a place. */
@@ -115,6 +126,8 @@ static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_inst
 	bool is_unused = !was_called && s->now_us >= i->unused_us && JSL_RULE(W8_UNUSED);
 	uint32_t staying = 0;
 
+	if (pool_is_sleeper(i))
+		return POOL_CACHED;
 	jsl_list_foreach (it, &i->version->instances) {
 		const struct jsl_pool_instance *other = pool_instance_of(it);
 
@@ -133,6 +146,22 @@ static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_inst
 	return staying > 1 ? POOL_ONE_OF_SEVERAL : POOL_THE_LAST;
 }
 
+/* Freezing frees a place of the owner, but no memory. */
+static bool would_hibernate(const struct search *s, const struct jsl_pool_instance *i)
+{
+	return jsl_pool__may_hibernate(s->pool, i) &&
+	       (s->only != NULL || s->pool->opts.hibernation_bytes > 0) &&
+	       JSL_RULE(W25_EARLY);
+}
+
+/* An instance that can hibernate loses little, so its turn only has to repay its wake. */
+static uint64_t turn_of(const struct search *s, const struct jsl_pool_instance *i)
+{
+	return would_hibernate(s, i) && JSL_RULE(W25_TURN)
+		       ? jsl_min(i->last_wake_us, POOL_TURN_US)
+		       : POOL_TURN_US;
+}
+
 static bool may_go(const struct search *s, const struct jsl_pool_instance *i,
 		   enum pool_harm harm)
 {
@@ -144,11 +173,11 @@ static bool may_go(const struct search *s, const struct jsl_pool_instance *i,
 		return false;
 	if (s->claimant == NULL)
 		return true;
-	if (s->now_us - i->ready_us < TURN_US && !i->replaced)
+	if (s->now_us - i->ready_us < turn_of(s, i) && !i->replaced)
 		return false;
 	head = pool_head(s->claimant);
 	return harm < POOL_THE_LAST || i->replaced ||
-	       (head != NULL && s->now_us - head->since_us >= TURN_US);
+	       (head != NULL && s->now_us - head->since_us >= POOL_TURN_US);
 }
 
 /*
@@ -160,7 +189,7 @@ static bool may_abort(const struct search *s, const struct jsl_pool_instance *i)
 	const struct pool_owner *o = i->version->owner;
 
 	return s->claimant != NULL && s->claimant->owner != o &&
-	       s->now_us - i->started_us >= TURN_US &&
+	       s->now_us - i->started_us >= POOL_TURN_US &&
 	       o->usage.bytes - o->usage.leaving_bytes > i->bytes && must_yield(s, o) &&
 	       JSL_RULE(W8_STARTING);
 }
@@ -170,8 +199,11 @@ static bool is_eligible(const struct search *s, const struct jsl_pool_instance *
 	if (s->claimant != NULL && pool_blocks_callers(s->claimant) &&
 	    pool_may_be_calling(i) && JSL_RULE(W8_CALLERS))
 		return false;
-	return i->state <= POOL_SERVING && i->role == POOL_REGULAR &&
-	       jsl_list_empty(&i->victim);
+	if (i->role != POOL_REGULAR || !jsl_list_empty(&i->victim))
+		return false;
+	if (pool_is_frozen(i))
+		return s->only == NULL && JSL_RULE(W25_FROZEN);
+	return i->state == POOL_STARTING || i->state == POOL_SERVING;
 }
 
 /* The least harm decides, and then the longest time without a call. */
@@ -221,6 +253,19 @@ static bool choose(struct search *s, uint64_t missing)
 	return true;
 }
 
+/* If too many instances are hibernating, the claimant waits, and chooses again later. */
+static void remove_victim(const struct search *s, struct jsl_pool_instance *i,
+			  enum jsl_pool_stop why)
+{
+	struct jsl_pool *p = s->pool;
+
+	if (!would_hibernate(s, i))
+		jsl_pool__retire(p, i, why);
+	else if (s->claimant == NULL ||
+		 jsl_pool__hibernations(p, s->claimant) < p->opts.cores)
+		jsl_pool__hibernate(p, s->now_us, i, why);
+}
+
 /* Retire the victims if @evict, or else leave them alone. */
 static void settle(struct search *s, bool evict)
 {
@@ -228,9 +273,8 @@ static void settle(struct search *s, bool evict)
 		return;
 	for (struct jsl_list *it; (it = jsl_list_pop_front(&s->victims)) != NULL;) {
 		if (evict)
-			jsl_pool__retire(
-				s->pool,
-				jsl_container_of(it, struct jsl_pool_instance, victim),
+			remove_victim(
+				s, jsl_container_of(it, struct jsl_pool_instance, victim),
 				JSL_POOL_STOP_EVICTED);
 	}
 	jsl_pool__count(s->pool);
@@ -254,7 +298,7 @@ static bool retire_one(const struct search *s, enum jsl_pool_stop why)
 
 	if (i == NULL)
 		return false;
-	jsl_pool__retire(s->pool, i, i->replaced ? JSL_POOL_STOP_REPLACED : why);
+	remove_victim(s, i, i->replaced ? JSL_POOL_STOP_REPLACED : why);
 	jsl_pool__count(s->pool);
 	return true;
 }
@@ -274,18 +318,32 @@ bool jsl_pool__displace(struct jsl_pool *p, uint64_t now_us,
 /* A reservation is no reason to evict once its start has begun. */
 static bool exceeds_memory(const struct jsl_pool *p)
 {
-	bool is_alone = p->usage.instances - p->usage.leaving == 1;
-	uint64_t bytes = 0;
+	uint32_t resident = p->usage.instances - p->usage.leaving;
+	uint64_t bytes = p->sleeping_bytes;
 
 	jsl_map_foreach (node, &p->versions) {
 		jsl_list_foreach (it, &pool_version_of(node)->instances) {
 			const struct jsl_pool_instance *i = pool_instance_of(it);
 
-			if (i->state == POOL_SERVING && i->role == POOL_REGULAR)
+			resident += pool_is_frozen(i);
+			if ((i->state == POOL_SERVING && i->role == POOL_REGULAR) ||
+			    pool_is_frozen(i))
 				bytes += i->bytes;
 		}
 	}
-	return bytes > jsl_max(p->opts.memory_bytes, is_alone ? p->opts.alone_bytes : 0);
+	return bytes >
+	       jsl_max(p->opts.memory_bytes, resident == 1 ? p->opts.alone_bytes : 0);
+}
+
+/* Sleeping instances go after the idle ones, but before those that are in use. */
+static bool reduce_memory(struct jsl_pool *p, uint64_t now_us)
+{
+	struct search idle = {.pool = p, .now_us = now_us, .most = POOL_IDLE};
+	struct search any = {.pool = p, .now_us = now_us, .most = POOL_A_MINIMUM};
+
+	return retire_one(&idle, JSL_POOL_STOP_EVICTED) ||
+	       jsl_pool__evict_sleeping(p, NULL) ||
+	       retire_one(&any, JSL_POOL_STOP_EVICTED);
 }
 
 void jsl_pool__enforce(struct jsl_pool *p, uint64_t now_us)
@@ -299,8 +357,6 @@ void jsl_pool__enforce(struct jsl_pool *p, uint64_t now_us)
 		       retire_one(&s, JSL_POOL_STOP_DISPLACED))
 			continue;
 	}
-	s.only = NULL;
-	while (exceeds_memory(p) && JSL_RULE(W8_GROWTH) &&
-	       retire_one(&s, JSL_POOL_STOP_EVICTED))
+	while (exceeds_memory(p) && JSL_RULE(W8_GROWTH) && reduce_memory(p, now_us))
 		continue;
 }

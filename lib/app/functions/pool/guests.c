@@ -43,8 +43,9 @@ static void review(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance
 	if (!at_limit && p->usage.bytes + i->bytes <= p->opts.memory_bytes) {
 		i->role = POOL_REGULAR;
 	} else if (end_us <= now_us) {
-		jsl_pool__retire(
-			p, i, at_limit ? JSL_POOL_STOP_DISPLACED : JSL_POOL_STOP_EVICTED);
+		jsl_pool__retire_or_hibernate(p, now_us, i,
+					      at_limit ? JSL_POOL_STOP_DISPLACED
+						       : JSL_POOL_STOP_EVICTED);
 	} else {
 		pool_plan_at(p, end_us);
 		return;

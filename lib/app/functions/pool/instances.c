@@ -25,20 +25,30 @@ void jsl_pool__recount(struct jsl_pool *p, struct jsl_pool_version *v)
 {
 	memset(v->in_state, 0, sizeof(v->in_state));
 	memset(v->with_flaw, 0, sizeof(v->with_flaw));
+	v->sleeper = NULL;
 	jsl_list_foreach (it, &v->instances) {
-		const struct jsl_pool_instance *i = pool_instance_of(it);
+		struct jsl_pool_instance *i = pool_instance_of(it);
 
+		if (pool_is_sleeper(i))
+			v->sleeper = i;
 		v->in_state[i->state]++;
 		v->with_flaw[pool_flaw_of(i)] += i->state == POOL_SERVING;
 	}
 	pool_enlist(&p->runnable, &v->runnable);
 }
 
-static void set_state(struct jsl_pool *p, struct jsl_pool_instance *i,
-		      enum pool_state state)
+void jsl_pool__set_state(struct jsl_pool *p, struct jsl_pool_instance *i,
+			 enum pool_state state)
 {
 	i->state = state;
 	jsl_pool__recount(p, i->version);
+}
+
+void jsl_pool__order(struct jsl_pool *p, struct jsl_pool_instance *i,
+		     enum pool_state state)
+{
+	jsl_pool__set_state(p, i, state);
+	pool_enlist(&p->orders, &i->action);
 }
 
 static void back_off(struct pool_backoff *b, uint64_t now_us)
@@ -76,8 +86,7 @@ static void stop_if_drained(struct jsl_pool *p, struct jsl_pool_instance *i)
 {
 	if (i->state != POOL_DRAINING || (pool_is_busy(i) && JSL_RULE(W9_RUNNING)))
 		return;
-	set_state(p, i, POOL_STOPPING);
-	pool_enlist(&p->orders, &i->action);
+	jsl_pool__order(p, i, POOL_STOPPING);
 }
 
 void jsl_pool__retire(struct jsl_pool *p, struct jsl_pool_instance *i,
@@ -86,7 +95,9 @@ void jsl_pool__retire(struct jsl_pool *p, struct jsl_pool_instance *i,
 	if (i->state >= POOL_DRAINING)
 		return;
 	i->stop = why;
-	set_state(p, i, POOL_DRAINING);
+	i->discard = i->state == POOL_SLEEPING && JSL_RULE(W25_DISCARD);
+	i->sleep.image_bytes = 0;
+	jsl_pool__set_state(p, i, POOL_DRAINING);
 	stop_if_drained(p, i);
 }
 
@@ -153,7 +164,7 @@ void jsl_pool__promote(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_vers
 			pool_plan_at(p, i->ready_us);
 			continue;
 		}
-		set_state(p, i, POOL_SERVING);
+		jsl_pool__set_state(p, i, POOL_SERVING);
 		i->used_us = v->progress_us = now_us;
 		v->failures = (struct pool_backoff){0};
 		if (i->role == POOL_SUCCESSOR)
@@ -176,7 +187,7 @@ void jsl_pool_draining(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
 {
 	if (i->state == POOL_STARTING)
 		i->ready_us = UINT64_MAX; /* its end will be a failed start */
-	if (i->state != POOL_SERVING)
+	if (i->state == POOL_STARTING || i->state >= POOL_DRAINING)
 		return;
 	jsl_pool__retire(p, i, JSL_POOL_STOP_DRAINED);
 	pool_plan_at(p, now_us);
@@ -194,12 +205,19 @@ void jsl_pool_sample_cpu(uint64_t now_us, struct jsl_pool_instance *i, uint64_t 
 	i->cpu_sampled_us = i->running > 0 ? now_us : 0;
 }
 
+/* W25. Pages that are missing now may come back, also for the shutdown hooks. */
+static bool is_unmeasurable(const struct jsl_pool_instance *i)
+{
+	return i->has_slept && i->state != POOL_SERVING && i->state != POOL_DRAINING &&
+	       JSL_RULE(W25_HOLD);
+}
+
 void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
 		       uint64_t bytes)
 {
 	struct jsl_pool_version *v = i->version;
 
-	if (pool_is_launching(i) || bytes == i->bytes)
+	if (pool_is_launching(i) || is_unmeasurable(i) || bytes == i->bytes)
 		return;
 	i->bytes = bytes;
 	i->peak_bytes = jsl_max(i->peak_bytes, bytes);
@@ -217,7 +235,7 @@ static void note_lifetime(struct jsl_pool_instance *i, uint64_t now_us)
 	if (now_us - i->started_us > LONGEST_PAUSE_US)
 		*relapses = (struct pool_backoff){0};
 	else if (i->state == POOL_SERVING || i->stop == JSL_POOL_STOP_DRAINED ||
-		 i->stop == JSL_POOL_STOP_EVICTED || i->stop == JSL_POOL_STOP_DISPLACED ||
+		 pool_is_eviction(i->stop) ||
 		 (i->stop == JSL_POOL_STOP_UNHEALTHY && JSL_RULE(W15_PAUSE)))
 		back_off(relapses, now_us);
 }
@@ -229,6 +247,8 @@ static bool has_failed_to_start(const struct jsl_pool_instance *i)
 
 	if (i->state == POOL_STARTING)
 		return true;
+	if (i->has_slept && JSL_RULE(W25_CACHE))
+		return false;
 	return unasked && i->calls == 0 &&
 	       (i->version->waiting.calls > 0 || i->role == POOL_CANDIDATE);
 }

@@ -5,6 +5,8 @@
  * Owners take turns to start an instance, and so do the versions of one owner. An owner
  * first starts for calls that have no instance (nested calls before others), then
  * candidates and successors, then for long queues, and then for minimums.
+ *
+ * If a version has a sleeper, its start is a wake, which needs no core (W25).
  */
 
 #include "app/functions/pool/pool_int.h"
@@ -49,7 +51,7 @@ static uint32_t count_regular(const struct jsl_pool_version *v, enum pool_state 
 	jsl_list_foreach (it, &v->instances) {
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 
-		n += i->state <= last &&
+		n += i->state <= last && !pool_is_sleeper(i) &&
 		     (i->role == POOL_REGULAR || i->state == POOL_SERVING);
 	}
 	return n;
@@ -88,10 +90,12 @@ static void shrink(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version 
 			end_us = jsl_min(end_us, surplus_end(i, now_us));
 			why = JSL_POOL_STOP_SURPLUS;
 		}
-		if (end_us <= now_us)
-			jsl_pool__retire(p, i, why);
-		else
+		if (end_us > now_us)
 			pool_plan_at(p, end_us);
+		else if (!jsl_pool__may_hibernate(p, i))
+			jsl_pool__retire(p, i, why);
+		else if (jsl_pool__hibernations(p, NULL) == 0)
+			jsl_pool__hibernate(p, now_us, i, why);
 	}
 }
 
@@ -159,7 +163,8 @@ static enum need demand_of(const struct jsl_pool *p, uint64_t now_us,
 {
 	uint32_t counted =
 		(uint32_t)jsl_max(count_regular(v, POOL_STOPPING), pool_live(v));
-	bool may_grow = counted < jsl_pool__maximum(p, v) || !JSL_RULE(W2_POOL);
+	bool may_grow = counted < jsl_pool__maximum(p, v) || v->sleeper != NULL ||
+			!JSL_RULE(W2_POOL);
 	bool calls_wait = v->waiting.calls > 0;
 
 	if (pool_is_candidate(v))
@@ -202,6 +207,10 @@ struct round {
 	uint64_t promised_bytes; /* to earlier owners that wait for evictions */
 	uint64_t awaited_bytes;	 /* by the first owner that waits for the reserve */
 	const struct pool_owner *awaiting;
+
+	/* Of the current turn: the wakes that wait for room. */
+	uint32_t pending_wakes;
+	uint64_t pending_bytes;
 };
 
 static enum pool_role role_for(enum need need)
@@ -214,6 +223,10 @@ static enum pool_role role_for(enum need need)
 static enum attempt start(struct round *r, struct jsl_pool_version *v,
 			  enum pool_role role, uint64_t bytes)
 {
+	if (v->sleeper != NULL) {
+		jsl_pool__wake(r->pool, r->now_us, v->sleeper, role, bytes);
+		return STARTED;
+	}
 	if (jsl_pool__start(r->pool, r->now_us, v, role, bytes))
 		return STARTED;
 	pool_plan_at(r->pool, r->now_us + POOL_SECOND_US);
@@ -231,10 +244,24 @@ static uint64_t staying_bytes(const struct pool_usage *u, enum need need)
 	return u->bytes - u->leaving_bytes + (need == NEED_NESTED ? u->held_bytes : 0);
 }
 
+/* What @v has to add to the memory of its sleeper to have @bytes. */
+static uint64_t added_bytes(const struct jsl_pool_version *v, uint64_t bytes)
+{
+	if (v->sleeper == NULL)
+		return bytes;
+	return JSL_RULE(W25_RESERVE) ? bytes - jsl_min(bytes, v->sleeper->bytes) : 0;
+}
+
+/* A wake that is not the next of its owner interrupts no instance that is in use. */
+static enum pool_harm most_harm(const struct round *r)
+{
+	return r->pending_wakes > 0 ? POOL_IDLE : POOL_A_MINIMUM;
+}
+
 static enum attempt find_place(struct round *r, struct jsl_pool_version *v,
 			       enum need need)
 {
-	enum pool_harm most = need <= NEED_FIRST ? POOL_A_MINIMUM : POOL_UNUSED;
+	enum pool_harm most = need <= NEED_FIRST ? most_harm(r) : POOL_UNUSED;
 	const struct pool_owner *o = v->owner;
 
 	if (staying(&o->usage, need) < o->limit ||
@@ -252,12 +279,15 @@ static bool free_memory(const struct round *r, const struct jsl_pool_version *v,
 	uint64_t overflow = jsl_pool__overflow(p, staying_bytes(&p->extra, need));
 	uint64_t wanted =
 		staying_bytes(&p->usage, need) + overflow + r->promised_bytes + bytes;
-	enum pool_harm most = overflow > 0 ? POOL_LONG_IDLE : POOL_A_MINIMUM;
+	enum pool_harm most = overflow > 0 ? POOL_LONG_IDLE : most_harm(r);
+	uint64_t missing;
 
 	if (need == NEED_MINIMUM && JSL_RULE(W8_MINIMUM))
 		most = POOL_UNUSED;
-	if (wanted <= p->opts.memory_bytes ||
-	    jsl_pool__evict(p, r->now_us, v, bytes, wanted - p->opts.memory_bytes, most))
+	if (wanted <= p->opts.memory_bytes)
+		return true;
+	missing = jsl_pool__trim_sleeping(p, v, bytes, wanted - p->opts.memory_bytes);
+	if (jsl_pool__evict(p, r->now_us, v, r->pending_bytes + bytes, missing, most))
 		return true;
 	return need == NEED_FIRST && overflow > 0 && jsl_pool__reclaim(p);
 }
@@ -265,6 +295,10 @@ static bool free_memory(const struct round *r, const struct jsl_pool_version *v,
 static enum attempt find_memory(struct round *r, struct jsl_pool_version *v,
 				enum need need, uint64_t bytes)
 {
+	bool is_saving = v->sleeper != NULL && pool_is_saving(v->sleeper);
+
+	if (!is_saving)
+		bytes = added_bytes(v, bytes);
 	if (!free_memory(r, v, need, bytes)) {
 		v->obstacle = JSL_POOL_NO_MEMORY;
 		return BLOCKED;
@@ -272,6 +306,10 @@ static enum attempt find_memory(struct round *r, struct jsl_pool_version *v,
 	if (need == NEED_MINIMUM) /* it holds no memory back from calls */
 		return PREPARED;
 	r->promised_bytes += bytes;
+	r->pending_bytes += bytes;
+	/* It must not overtake the owner for whose sake it is hibernating. */
+	if (is_saving && JSL_RULE(W25_PROMISE))
+		return PREPARED;
 	jsl_list_remove(&v->owner->link);
 	jsl_list_push_front(&r->pool->owners, &v->owner->link);
 	return PREPARED;
@@ -314,15 +352,26 @@ static enum attempt try_extra(struct round *r, struct jsl_pool_version *v, enum 
 	return BLOCKED;
 }
 
+static bool is_at_limit(const struct pool_owner *o)
+{
+	return o->usage.instances >= o->limit && JSL_RULE(W8_KEY);
+}
+
 static enum attempt try_regular(struct round *r, struct jsl_pool_version *v,
 				enum need need, uint64_t bytes)
 {
 	const struct jsl_pool *p = r->pool;
 	uint64_t used_bytes = p->usage.bytes + jsl_pool__overflow(p, p->extra.bytes);
 
-	if (v->owner->usage.instances >= v->owner->limit && JSL_RULE(W8_KEY))
-		return find_place(r, v, need);
-	if (used_bytes + r->promised_bytes + bytes > p->opts.memory_bytes &&
+	if (is_at_limit(v->owner)) {
+		enum attempt attempt = find_place(r, v, need);
+
+		/* An instance that hibernates frees its place at once. */
+		if (is_at_limit(v->owner))
+			return attempt;
+	}
+	if (used_bytes + r->promised_bytes + added_bytes(v, bytes) >
+		    p->opts.memory_bytes &&
 	    JSL_RULE(W8_RESERVE))
 		return find_memory(r, v, need, bytes);
 	return start(r, v, POOL_REGULAR, bytes);
@@ -333,6 +382,8 @@ static enum attempt try_start(struct round *r, struct jsl_pool_version *v, enum 
 	uint64_t bytes = v->peak_bytes != 0 ? v->peak_bytes : v->settings.memory_bytes;
 	enum attempt attempt;
 
+	if (v->sleeper != NULL)
+		bytes = v->sleeper->sleep.awake_bytes;
 	/* A version that may use more than all of the memory can still run alone. */
 	bytes = jsl_min(bytes, r->pool->opts.memory_bytes);
 	if (role_for(need) != POOL_REGULAR)
@@ -367,31 +418,52 @@ static bool has_core(const struct round *r, const struct pool_owner *o, enum nee
 	       (o->launching[role_for(need)] == 0 && r->fresh < cores);
 }
 
+/*
+ * Try the versions of @o that have @need. Those that wait for room keep their order at
+ * the front. Only wakes follow a wake that waits, so that several hibernations can run at
+ * once.
+ */
+static enum attempt try_versions(struct round *r, struct pool_owner *o, enum need need)
+{
+	bool may_start = has_core(r, o, need);
+	struct jsl_list *front = &o->versions;
+
+	jsl_list_foreach_safe (it, &o->versions) {
+		struct jsl_pool_version *v =
+			jsl_container_of(it, struct jsl_pool_version, link);
+		bool wakes = v->sleeper != NULL && JSL_RULE(W25_PARALLEL);
+		enum attempt attempt;
+
+		if (!(may_start || wakes) || need_of(r->pool, r->now_us, v) != need)
+			continue;
+		if (!wakes && r->pending_wakes > 0)
+			break;
+		attempt = try_start(r, v, need);
+		if (attempt == BLOCKED)
+			continue;
+		jsl_list_remove(it);
+		if (attempt == STARTED) {
+			jsl_list_push_back(&o->versions, it);
+			return STARTED;
+		}
+		jsl_list_push_front(front, it);
+		front = it;
+		if (!wakes || ++r->pending_wakes == r->pool->opts.cores)
+			return PREPARED;
+	}
+	return r->pending_wakes > 0 ? PREPARED : BLOCKED;
+}
+
 /* Returns true if @o has started an instance. */
 static bool take_turn(struct round *r, struct pool_owner *o)
 {
-	for (enum need need = NEED_NESTED; need < NEED_NONE; need++) {
-		if (!has_core(r, o, need))
-			continue;
-		jsl_list_foreach (it, &o->versions) {
-			struct jsl_pool_version *v =
-				jsl_container_of(it, struct jsl_pool_version, link);
-			enum attempt attempt;
+	enum attempt attempt = BLOCKED;
 
-			if (need_of(r->pool, r->now_us, v) != need)
-				continue;
-			attempt = try_start(r, v, need);
-			if (attempt == BLOCKED)
-				continue;
-			jsl_list_remove(it);
-			if (attempt == STARTED)
-				jsl_list_push_back(&o->versions, it);
-			else
-				jsl_list_push_front(&o->versions, it);
-			return attempt == STARTED;
-		}
-	}
-	return false;
+	r->pending_wakes = 0;
+	r->pending_bytes = 0;
+	for (enum need need = NEED_NESTED; need < NEED_NONE && attempt == BLOCKED; need++)
+		attempt = try_versions(r, o, need);
+	return attempt == STARTED;
 }
 
 static void count_starts(struct round *r)
@@ -432,6 +504,7 @@ static bool start_one(struct jsl_pool *p, uint64_t now_us)
 void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
 {
 	p->plan_us = UINT64_MAX;
+	jsl_pool__review_sleepers(p, now_us);
 	jsl_map_foreach (it, &p->versions) {
 		struct jsl_pool_version *v = pool_version_of(it);
 
@@ -458,4 +531,6 @@ void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
 		jsl_pool__expire(p, now_us, v);
 		jsl_pool__find_chore(p, now_us, v);
 	}
+	jsl_pool__limit_sleepers(p);
+	jsl_pool__save_ahead(p, now_us);
 }

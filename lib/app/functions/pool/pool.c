@@ -86,6 +86,10 @@ static enum jsl_pool_action_kind order_for(const struct jsl_pool_instance *i)
 {
 	if (!i->begun)
 		return JSL_POOL_START;
+	if (i->state == POOL_HIBERNATING)
+		return JSL_POOL_HIBERNATE;
+	if (i->state == POOL_WAKING)
+		return JSL_POOL_WAKE;
 	return i->state == POOL_STOPPING ? JSL_POOL_STOP : JSL_POOL_CUT;
 }
 
@@ -101,7 +105,10 @@ static bool next_order(struct jsl_pool *p, struct jsl_pool_action *ret)
 					.number = i->version->settings.number,
 					.instance = i,
 					.stop = i->stop,
-					.cut = i->cut};
+					.cut = i->cut,
+					.discard = i->discard,
+					.image_bytes = i->sleep.image_bytes,
+					.early = pool_is_eviction(i->sleep.instead_of)};
 	if (!i->begun && i->state == POOL_STOPPING)
 		jsl_list_push_front(&p->orders, it);
 	i->begun = true;

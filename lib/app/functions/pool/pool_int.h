@@ -13,6 +13,10 @@
  * commit (candidates.c), or as a successor (successors.c). While both run, one of them is
  * an extra instance, which counts against the reserve instead of the usual limits
  * (reserve.c). So is an instance that only its own callers keep out (guests.c).
+ *
+ * A sleeper is an instance that is hibernating, sleeping or frozen (hibernate.c). It
+ * counts against the memory, but has limits of its own in place of the others
+ * (sleepers.c).
  */
 
 #include "app/functions/pool/pool.h"
@@ -23,6 +27,8 @@
 #define POOL_TICK_US   UINT64_C(20000)
 /* An instance may be evicted after this time without a call (W8). */
 #define POOL_GRACE_US (10 * POOL_SECOND_US)
+/* Versions that compete for one place keep it for this time, so that both get on. */
+#define POOL_TURN_US POOL_SECOND_US
 /* After a commit, gateways may send calls to the previous version for this time (W9). */
 #define POOL_LAG_US (2 * POOL_SECOND_US)
 
@@ -47,6 +53,7 @@ enum pool_flaw {
 
 /** The harm of evicting an instance, the least first. */
 enum pool_harm {
+	POOL_CACHED,	/* it is frozen, and would have stopped without hibernation */
 	POOL_ABANDONED, /* its calls have moved to another version */
 	POOL_UNUSED, /* it has started as an extra instance, and has never had a call */
 	POOL_LONG_IDLE,
@@ -58,9 +65,9 @@ enum pool_harm {
 
 /** Sums over instances. */
 struct pool_usage {
-	uint32_t instances;
-	uint32_t leaving; /* those that drain or stop */
-	uint64_t bytes, leaving_bytes;
+	uint32_t instances;	       /* without sleepers */
+	uint32_t leaving;	       /* those that drain or stop */
+	uint64_t bytes, leaving_bytes; /* a hibernation with an image counts as leaving */
 	uint32_t held; /* those that leave, but may be waiting for a nested call */
 	uint64_t held_bytes;
 };
@@ -74,20 +81,37 @@ struct pool_owner {
 	struct jsl_map_node node;
 	struct jsl_list link;	  /* in the pool's owners */
 	struct jsl_list versions; /* in the order of their turns to start */
-	uint32_t limit, share;
+	uint32_t limit, max_sleepers, share;
 	struct pool_queue_size waiting;
 
 	/* Valid during a plan. */
 	struct pool_usage usage, extra;	   /* of regular and of extra instances */
 	uint32_t launching[POOL_ROLE_END]; /* guests count as regular */
+	uint32_t sleepers;
 };
 
 enum pool_state {
 	POOL_STARTING,
+	POOL_WAKING,
 	POOL_SERVING,
+	POOL_HIBERNATING,
+	POOL_SLEEPING,
+	POOL_FROZEN,
 	POOL_DRAINING, /* it takes no calls, and stops after the last one */
 	POOL_STOPPING,
 	POOL_STATE_END,
+};
+
+/** The current or last sleep of an instance. */
+struct pool_sleep {
+	enum jsl_pool_stop instead_of;
+	uint64_t since_us;
+	uint64_t awake_bytes; /* what a wake reserves */
+	uint64_t image_bytes; /* on the disk, or reserved there */
+	uint64_t due_us;      /* the hibernation is overdue from then on */
+	bool overdue;
+	uint32_t failed_saves;
+	uint64_t retry_us; /* no further save before */
 };
 
 struct jsl_pool_instance {
@@ -106,7 +130,8 @@ struct jsl_pool_instance {
 	uint32_t running; /* calls that have a place */
 	uint64_t calls;	  /* that have ended */
 	uint64_t revision;
-	uint64_t started_us, ready_us, used_us;
+	uint64_t started_us, used_us;
+	uint64_t ready_us;  /* the end of its start, or of its last wake */
 	uint64_t unused_us; /* without any call it is POOL_UNUSED from then on */
 	uint64_t bytes, peak_bytes;
 
@@ -122,6 +147,13 @@ struct jsl_pool_instance {
 	/* W3: its CPU time at a moment since which it has had calls (0: it has none). */
 	uint64_t cpu_us, cpu_sampled_us;
 	bool waits_for_io;
+
+	/* W25 */
+	bool has_slept;
+	bool discard; /* it was sleeping when it had to stop */
+	struct pool_sleep sleep;
+	uint64_t waking_us; /* when its last wake began */
+	uint64_t wakes, last_wake_us;
 };
 
 /** Pauses that double. */
@@ -154,7 +186,8 @@ struct jsl_pool_version {
 	uint64_t called_revision;	  /* the newest that a call has named */
 	uint64_t fetch_us;		  /* no FETCH before */
 
-	struct jsl_list instances; /* the oldest first */
+	struct jsl_list instances;	   /* the oldest first */
+	struct jsl_pool_instance *sleeper; /* one of them, or NULL */
 	uint32_t in_state[POOL_STATE_END];
 	uint32_t with_flaw[POOL_FLAW_END]; /* of those that serve */
 	struct jsl_list queue;		   /* the oldest first */
@@ -204,11 +237,13 @@ struct jsl_pool {
 	struct pool_usage usage, extra; /* of regular and of extra instances */
 	struct pool_usage guests;	/* a part of `extra` */
 	uint64_t shares;		/* of the owners with instances or calls */
+	uint32_t sleepers;
+	uint64_t sleeping_bytes; /* a part of `usage` that counts for no owner */
 
 	/* The sources of actions. */
 	struct jsl_list rejected; /* calls */
 	struct jsl_list runnable; /* versions that may have a call and a place for it */
-	struct jsl_list orders;	  /* instances to start, to cut or to stop */
+	struct jsl_list orders;	  /* instances that need an action */
 	struct jsl_list chores;	  /* versions that may need a FETCH or a FORGET */
 	struct jsl_list reports;  /* candidates that need a REPORT */
 };
@@ -234,7 +269,43 @@ static inline void pool_enlist(struct jsl_list *list, struct jsl_list *node)
 /** The instances that take calls, or will. */
 static inline uint32_t pool_live(const struct jsl_pool_version *v)
 {
-	return v->in_state[POOL_STARTING] + v->in_state[POOL_SERVING];
+	return v->in_state[POOL_STARTING] + v->in_state[POOL_WAKING] +
+	       v->in_state[POOL_SERVING];
+}
+
+/** The instances that take calls after a wake, which may have begun. */
+static inline uint32_t pool_asleep(const struct jsl_pool_version *v)
+{
+	return (v->sleeper != NULL) + v->in_state[POOL_WAKING];
+}
+
+static inline bool pool_is_sleeper(const struct jsl_pool_instance *i)
+{
+	return i->state >= POOL_HIBERNATING && i->state <= POOL_FROZEN;
+}
+
+/** True if @i is about to release its memory by hibernating. */
+static inline bool pool_is_saving(const struct jsl_pool_instance *i)
+{
+	return i->state == POOL_HIBERNATING && i->sleep.image_bytes > 0 &&
+	       !i->sleep.overdue;
+}
+
+/** True if @i is a sleeper that keeps all its memory, as far as the pool can tell. */
+static inline bool pool_is_frozen(const struct jsl_pool_instance *i)
+{
+	return pool_is_sleeper(i) && i->state != POOL_SLEEPING && !pool_is_saving(i);
+}
+
+static inline bool pool_is_eviction(enum jsl_pool_stop why)
+{
+	return why == JSL_POOL_STOP_EVICTED || why == JSL_POOL_STOP_DISPLACED;
+}
+
+/** When the last start or wake of @i began. */
+static inline uint64_t pool_begin_of(const struct jsl_pool_instance *i)
+{
+	return i->has_slept ? i->waking_us : i->started_us;
 }
 
 static inline bool pool_is_candidate(const struct jsl_pool_version *v)
@@ -336,6 +407,11 @@ bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_versio
 		     enum pool_role role, uint64_t bytes);
 /** Call this when an instance of @v has come or gone, or has another state or flaw. */
 void jsl_pool__recount(struct jsl_pool *p, struct jsl_pool_version *v);
+void jsl_pool__set_state(struct jsl_pool *p, struct jsl_pool_instance *i,
+			 enum pool_state state);
+/** Set the state, and note the action that belongs to it. */
+void jsl_pool__order(struct jsl_pool *p, struct jsl_pool_instance *i,
+		     enum pool_state state);
 /** Let the launched instances of @v serve if they have survived for long enough. */
 void jsl_pool__promote(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v);
 /** @i takes no more calls, and stops after its last one. */
@@ -425,12 +501,50 @@ bool jsl_pool__contest(struct jsl_pool *p, uint64_t now_us,
 /** Retire the youngest candidate or successor. Returns false if there is none. */
 bool jsl_pool__reclaim(struct jsl_pool *p);
 
+/* hibernate.c. All of these are steps of a plan. */
+bool jsl_pool__may_hibernate(const struct jsl_pool *p, const struct jsl_pool_instance *i);
+/** The hibernations that are in progress and not overdue. @except may be NULL. */
+uint32_t jsl_pool__hibernations(const struct jsl_pool *p,
+				const struct jsl_pool_version *except);
+void jsl_pool__hibernate(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
+			 enum jsl_pool_stop instead_of);
+/** @i hibernates if it may, however many others do. */
+void jsl_pool__retire_or_hibernate(struct jsl_pool *p, uint64_t now_us,
+				   struct jsl_pool_instance *i, enum jsl_pool_stop why);
+/** Wake the sleeper @i, which reserves @bytes. */
+void jsl_pool__wake(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
+		    enum pool_role role, uint64_t bytes);
+/** Stop the sleepers that are of no further use, and plan for the others. */
+void jsl_pool__review_sleepers(struct jsl_pool *p, uint64_t now_us);
+/** Free memory for the next wake, and save frozen instances. */
+void jsl_pool__save_ahead(struct jsl_pool *p, uint64_t now_us);
+
+/* sleepers.c. The last three work on the usage of a plan. */
+/** The size of all images, including reservations. */
+uint64_t jsl_pool__disk_bytes(const struct jsl_pool *p);
+/** Set the image_bytes of the sleeper @i, and evict images for it. 0: it has lost. */
+void jsl_pool__reserve_disk(struct jsl_pool *p, struct jsl_pool_instance *i);
+/** Stop sleepers while an owner or the pool has too many. */
+void jsl_pool__limit_sleepers(struct jsl_pool *p);
+/** Stop a sleeping instance for its memory. Returns false if only @claimant has one. */
+bool jsl_pool__evict_sleeping(struct jsl_pool *p,
+			      const struct jsl_pool_version *claimant);
+/**
+ * @v lacks @missing of the @bytes that it needs. A sleeping instance frees little, so
+ * these stop only while they keep too much in all. Returns the bytes that are still
+ * missing.
+ */
+uint64_t jsl_pool__trim_sleeping(struct jsl_pool *p, const struct jsl_pool_version *v,
+				 uint64_t bytes, uint64_t missing);
+
 /* plan.c */
 void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us);
 
 /* evict.c. All of these work on the usage of a plan, and do no more harm than @most. */
 /** Count the usage of the pool and of its owners. */
 void jsl_pool__count(struct jsl_pool *p);
+bool jsl_pool__is_above_share(const struct jsl_pool *p, const struct pool_owner *o,
+			      uint64_t more_bytes);
 /** Retire instances while the pool is above its memory, or an owner above its limit. */
 void jsl_pool__enforce(struct jsl_pool *p, uint64_t now_us);
 /** Retire an instance of @v's owner for the sake of @v. Returns false if none may go. */

@@ -21,6 +21,7 @@ void jsl_pool_fill_answer(const struct jsl_pool *p, uint64_t number,
 	answer->room = room.places;
 	answer->ready = room.ready;
 	answer->healthy = room.healthy;
+	answer->sleeping = room.sleeping;
 	answer->startup_ms = room.startup_ms;
 }
 

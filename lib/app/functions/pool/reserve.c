@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The limits of extra instances (W14). They fill the reserve first, and then memory that
- * no regular instance needs. They never cause an eviction.
+ * no regular instance needs. They evict only sleepers (W25).
  *
  * Only the first extra instance of a version is essential for a replacement, so only that
  * one may take the pool beyond its memory, or its owner beyond its limit.
@@ -94,7 +94,8 @@ static bool contest_instance(struct jsl_pool *p, uint64_t now_us,
 	if (!is_own && v->obstacle == JSL_POOL_OWNER_LIMIT)
 		return false;
 	if (!is_pending(i))
-		return i->state > POOL_SERVING || i->role == POOL_PREDECESSOR;
+		return i->state >= POOL_DRAINING || pool_is_saving(i) ||
+		       i->role == POOL_PREDECESSOR;
 	if (now_us < i->started_us + CONTESTED_US) {
 		pool_plan_at(p, i->started_us + CONTESTED_US);
 		return true;
@@ -107,12 +108,26 @@ static bool contest_instance(struct jsl_pool *p, uint64_t now_us,
 	return true;
 }
 
+/* Returns true if @bytes fit beside the regular instances that stay. */
+static bool evict_sleepers(struct jsl_pool *p, uint64_t now_us,
+			   const struct jsl_pool_version *v, uint64_t bytes)
+{
+	uint64_t most = p->opts.memory_bytes + p->opts.reserve_bytes;
+	uint64_t wanted = staying_bytes(p) + bytes, missing;
+
+	if (wanted <= most)
+		return true;
+	missing = jsl_pool__trim_sleeping(p, v, bytes - p->opts.reserve_bytes,
+					  wanted - most);
+	return jsl_pool__evict(p, now_us, v, bytes, missing, POOL_CACHED);
+}
+
 bool jsl_pool__contest(struct jsl_pool *p, uint64_t now_us,
 		       const struct jsl_pool_version *v, uint64_t bytes)
 {
 	bool has_hope = false;
 
-	if (staying_bytes(p) + bytes > p->opts.memory_bytes + p->opts.reserve_bytes)
+	if (!evict_sleepers(p, now_us, v, bytes))
 		return false;
 	jsl_map_foreach (node, &p->versions) {
 		jsl_list_foreach (it, &pool_version_of(node)->instances)

@@ -15,7 +15,7 @@ bool jsl_pool__ensure_stream_room(struct jsl_pool *p, uint64_t now_us,
 	jsl_list_foreach (it, &v->instances) {
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 
-		if (i->state == POOL_STARTING ||
+		if (i->state < POOL_SERVING ||
 		    (jsl_pool__takes_calls(i) && pool_has_stream_room(i)))
 			return true;
 	}

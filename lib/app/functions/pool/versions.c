@@ -154,6 +154,7 @@ static int set_owner(struct jsl_pool *p, struct jsl_pool_version *v,
 		join_owner(v, o);
 	}
 	o->limit = s->owner_instances != 0 ? s->owner_instances : UINT32_MAX;
+	o->max_sleepers = s->owner_sleeping != 0 ? s->owner_sleeping : UINT32_MAX;
 	o->share = s->owner_share != 0 ? s->owner_share : 1;
 	return 0;
 }
@@ -214,7 +215,7 @@ void jsl_pool__load(struct jsl_pool *p, struct jsl_pool_version *v,
 	jsl_list_foreach (it, &v->instances) {
 		struct jsl_pool_instance *i = pool_instance_of(it);
 
-		if (is_hard || i->state == POOL_STARTING || !JSL_RULE(W9_SOFT))
+		if (is_hard || i->state != POOL_SERVING || !JSL_RULE(W9_SOFT))
 			jsl_pool__retire(p, i, JSL_POOL_STOP_REPLACED);
 	}
 	v->loaded = true;
