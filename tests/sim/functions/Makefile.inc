@@ -10,6 +10,7 @@ sim_tests += %D%/test_sim_functions
 	%D%/network.c \
 	%D%/rollout.c \
 	%D%/rules.c \
+	%D%/sleep.c \
 	%D%/stories.c \
 	%D%/streams.c \
 	%D%/test_sim_functions.c \

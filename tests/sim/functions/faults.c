@@ -233,20 +233,47 @@ static void draw_service(struct world *w, struct function *f)
 	f->service->is_service = true;
 }
 
-struct world *world_draw(uint64_t seed)
+static void draw_sleep_limits(struct world *w)
 {
-	struct world *w =
-		world_new(seed, 1 + seed % WORKERS_MAX, 1 + seed / 6 % GATEWAYS_MAX);
-	struct function f = draw_modest(w);
+	w->pool_opts.hibernation_bytes = PICK(w, 0, 30 * MB, 80 * MB, 8192 * MB);
+	w->pool_opts.max_sleeping = (uint32_t)PICK(w, 2, 256);
+	w->pool_opts.max_sleep_us = PICK(w, 5 * SECONDS, 20 * SECONDS);
+	w->sleep_fault_percent = (unsigned)PICK(w, 0, 10);
+	for (unsigned key = 0; key < KEYS; key++)
+		w->key_sleeping[key] = (uint32_t)PICK(w, 0, 0, 1, 2);
+}
 
+static void draw_hibernation(struct world *w, struct function *f)
+{
+	f->settings.hibernate = chance(w, 80);
+	f->settings.idle_ms = (uint32_t)PICK(w, 500, 2000, 30000);
+	f->gap_us = PICK(w, f->gap_us, 3 * SECONDS);
+}
+
+static void draw_limits(struct world *w)
+{
 	w->pool_opts.memory_bytes = PICK(w, 400 * MB, 800 * MB, 8192 * MB);
 	w->pool_opts.reserve_bytes = PICK(w, MB, LIMIT_BYTES, w->pool_opts.memory_bytes);
 	w->pool_opts.cores = (uint32_t)PICK(w, 1, 2, 4);
 	w->pool_opts.waiting_calls = (uint32_t)PICK(w, 256, 8192);
 	for (unsigned key = 0; key < KEYS; key++)
 		w->key_instances[key] = (uint32_t)PICK(w, 0, 0, 2, 8);
+}
+
+struct world *world_draw(uint64_t seed)
+{
+	struct world *w =
+		world_new(seed, 1 + seed % WORKERS_MAX, 1 + seed / 6 % GATEWAYS_MAX);
+	struct function f = draw_modest(w);
+	bool hibernates = seed % 11 >= 7;
+
+	draw_limits(w);
 	each_worker (n, w)
 		n->has_jdk = n->index == 0 || chance(w, 60);
+	if (hibernates) {
+		draw_sleep_limits(w);
+		draw_hibernation(w, &f);
+	}
 	cluster_start(w);
 	clients_start(w, function_add(w, &f));
 	for (uint64_t n = between(w, 0, 6); n > 0; n--) {
@@ -255,6 +282,8 @@ struct world *world_draw(uint64_t seed)
 			draw_streams(w, &f);
 		if (seed % 7 >= 5)
 			draw_service(w, &f);
+		if (hibernates)
+			draw_hibernation(w, &f);
 		clients_start(w, function_add(w, &f));
 	}
 	w->striking = chance(w, 67);

@@ -20,7 +20,8 @@ static const struct function *function_of(const struct instance *i)
 
 bool instance_serves(const struct instance *i)
 {
-	return i->ready && !i->draining && !i->stopping && i->candidate == NULL;
+	return i->ready && !i->draining && !i->stopping && i->candidate == NULL &&
+	       i->phase == AWAKE;
 }
 
 bool instance_is_flawed(const struct instance *i)
@@ -60,7 +61,7 @@ static bool has_flawed_instance(const struct node *n, const struct version *v)
 	return false;
 }
 
-static void end(struct world *w, struct instance *i, bool unable)
+void instance_end(struct world *w, struct instance *i, bool unable)
 {
 	if (i->pooled == NULL)
 		return;
@@ -80,7 +81,7 @@ static void on_started(struct world *w, struct node *n, void *arg)
 	    (i->candidate != NULL && i->candidate->broken)) {
 		if (i->candidate == NULL)
 			n->failed_us[i->version->number] = w->now_us;
-		end(w, i, n->broken);
+		instance_end(w, i, n->broken);
 		return;
 	}
 	i->ready = true;
@@ -120,13 +121,15 @@ void instance_start(struct world *w, struct node *n, const struct jsl_pool_actio
 static void on_stopped(struct world *w, struct node *n, void *i)
 {
 	(void)n;
-	end(w, i, false);
+	instance_end(w, i, false);
 }
 
-void instance_stop(struct world *w, struct instance *i)
+void instance_stop(struct world *w, struct instance *i, bool discard)
 {
 	expect(w, jsl_list_empty(&i->running),
 	       "W9: an instance is stopped during a call");
+	expect(w, discard == (i->phase == ASLEEP && i->is_dropped),
+	       "W25: a stop wakes without memory, or skips the shutdown hooks");
 	i->stopping = true;
 	after(w, between(w, MS, 50 * MS), i->worker, on_stopped, i);
 }
@@ -169,7 +172,7 @@ static void crash(struct world *w, struct instance *i)
 		request_of(it)->answer.kind = JSL_ANSWER_FAILED;
 		conclude(w, request_of(it));
 	}
-	end(w, i, false);
+	instance_end(w, i, false);
 }
 
 void instance_run_next(struct world *w, struct instance *i)

@@ -193,7 +193,7 @@ void rules_run(struct world *w, const struct instance *i, const struct request *
 	expect(w, i->version == c->version, "W4: a call runs in another version");
 	expect(w, i->revision >= c->revision || c->version->revised_softly,
 	       "W9: a call runs in an old revision");
-	expect(w, i->ready && !i->draining && !i->stopping,
+	expect(w, i->ready && !i->draining && !i->stopping && i->phase == AWAKE,
 	       "W6: a call runs in an instance that takes none");
 }
 
@@ -251,7 +251,7 @@ static void check_limits(struct world *w, const struct instance *started)
 		if (!is_extra && may_be_extra(w, i))
 			continue;
 		bytes += i->measured_bytes;
-		of_key += i->version->function->key == key;
+		of_key += i->version->function->key == key && !instance_is_sleeper(i);
 	}
 	if (is_extra) {
 		most_bytes += w->pool_opts.reserve_bytes;
@@ -269,9 +269,41 @@ static unsigned count_regular(struct world *w, const struct version *v)
 	each_worker (n, w) {
 		jsl_list_foreach (it, &n->instances)
 			count += instance_of(it)->version == v &&
+				 !instance_is_sleeper(instance_of(it)) &&
 				 !may_be_extra(w, instance_of(it));
 	}
 	return count;
+}
+
+/* The instances of the version of @i on its worker that are sleepers, except @i. */
+static unsigned count_other_sleepers(const struct instance *i)
+{
+	unsigned count = 0;
+
+	jsl_list_foreach (it, &i->worker->instances) {
+		const struct instance *other = instance_of(it);
+
+		count += other != i && other->version == i->version && !other->stopping &&
+			 instance_is_sleeper(other);
+	}
+	return count;
+}
+
+void rules_hibernate(struct world *w, const struct instance *i)
+{
+	expect(w,
+	       i->version->function->settings.hibernate &&
+		       (instance_serves(i) || (i->phase == ASLEEP && !i->is_dropped)),
+	       "W25: the wrong instance hibernates");
+	expect(w, jsl_list_empty(&i->running), "W25: a busy instance hibernates");
+	expect(w, count_other_sleepers(i) == 0, "W25: a version has two sleepers");
+}
+
+void rules_wake(struct world *w, const struct instance *i)
+{
+	check_limits(w, i);
+	expect(w, i->revision >= i->worker->revisions[i->version->number],
+	       "W25: an outdated instance wakes");
 }
 
 void rules_start(struct world *w, const struct instance *started)
@@ -282,6 +314,8 @@ void rules_start(struct world *w, const struct instance *started)
 	check_limits(w, started);
 	if (started->candidate != NULL)
 		return;
+	expect(w, count_other_sleepers(started) == 0,
+	       "W25: an instance starts beside a sleeper");
 	expect(w, w->now_us - started->worker->failed_us[v->number] >= SECONDS,
 	       "W3: no pause after a failed start");
 	if (w->struck_us == 0 && !v->refused)
@@ -327,17 +361,42 @@ static void watch_retirement(struct world *w, struct instance *i)
 		       "W20: streams keep an instance from stopping");
 }
 
+static void watch_sleepers(struct world *w, const struct node *n)
+{
+	unsigned all = 0, of_key[KEYS] = {0};
+	uint64_t image_bytes = 0;
+
+	jsl_list_foreach (it, &n->instances) {
+		const struct instance *i = instance_of(it);
+
+		if (i->stopping)
+			continue;
+		image_bytes += i->image_bytes;
+		all += instance_is_sleeper(i);
+		of_key[i->version->function->key] += instance_is_sleeper(i);
+	}
+	expect(w, image_bytes <= w->pool_opts.hibernation_bytes,
+	       "W25: the images exceed their budget");
+	expect(w, all <= w->pool_opts.max_sleeping,
+	       "W25: a worker has too many sleepers");
+	for (unsigned key = 0; key < KEYS; key++)
+		expect(w,
+		       w->key_sleeping[key] == 0 || of_key[key] <= w->key_sleeping[key],
+		       "W25: a key has too many sleepers");
+}
+
 static void watch_worker(struct world *w, struct node *n)
 {
 	const char *broken = jsl_pool_check(n->pool);
 	uint64_t bytes = 0;
 
 	expect(w, broken == NULL, "pool: %s", broken != NULL ? broken : "");
+	watch_sleepers(w, n);
 	jsl_list_foreach (it, &n->instances) {
 		const struct instance *i = instance_of(it);
 
 		watch_retirement(w, instance_of(it));
-		bytes += i->ready && !may_be_extra(w, i) ? i->bytes : 0;
+		bytes += i->ready && !may_be_extra(w, i) ? instance_memory(i) : 0;
 		if (i->candidate != NULL && i->candidate->ended_us != 0)
 			watch_ended_candidate(w, i);
 	}

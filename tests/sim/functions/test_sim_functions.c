@@ -17,6 +17,7 @@
 
 struct totals {
 	uint64_t events, faults, starts, adoptions, repeats, streams, cuts, hash;
+	uint64_t hibernations, wakes;
 	uint64_t ends[JSL_ANSWER_LOST + 1];
 };
 
@@ -28,6 +29,8 @@ static void sum_up(struct totals *t, const struct world *w)
 	t->repeats += w->repeats;
 	t->streams += w->streams;
 	t->cuts += w->cuts;
+	t->hibernations += w->hibernations;
+	t->wakes += w->wakes;
 	t->hash = t->hash * 31 + w->hash;
 	for (unsigned i = 0; i < w->n_versions; i++)
 		t->starts += w->versions[i].starts;
@@ -89,6 +92,7 @@ static bool run_seeds(uint64_t n)
 	printf("%" PRIu64 " candidates adopted\n", t.adoptions);
 	printf("%" PRIu64 " streams; %" PRIu64 " instances had to close theirs\n",
 	       t.streams, t.cuts);
+	printf("%" PRIu64 " hibernations, %" PRIu64 " wakes\n", t.hibernations, t.wakes);
 	printf("hash %016" PRIx64 "\n", t.hash);
 	return true;
 }

@@ -48,8 +48,9 @@ static void on_sample(struct world *w, struct node *n, void *arg)
 			spinning += i->n_running;
 		if (!i->ready)
 			continue;
-		i->measured_bytes = i->bytes;
-		jsl_pool_measured(n->pool, w->now_us, i->pooled, i->bytes);
+		if (i->phase == AWAKE)
+			i->measured_bytes = i->bytes;
+		jsl_pool_measured(n->pool, w->now_us, i->pooled, instance_memory(i));
 	}
 	jsl_pool_set_cores_full(n->pool, spinning >= w->pool_opts.cores);
 	after(w, 250 * MS, n, on_sample, arg);
@@ -102,6 +103,8 @@ struct jsl_version_settings worker_settings(const struct world *w, const struct 
 		.hard_revision = !v->revised_softly && has_happened(v->revised, edition),
 		.owner = f->key,
 		.owner_instances = w->key_instances[f->key],
+		.owner_sleeping = w->key_sleeping[f->key],
+		.hibernate = f->settings.hibernate,
 		.concurrency = f->settings.concurrency,
 		.max_streams = f->settings.max_streams,
 		.needs = f->service != NULL ? JSL_FEATURE_SERVICES : 0,
@@ -240,6 +243,8 @@ static void respond(struct world *w, struct request *q)
 	q->answer.cold = q->pooled.cold;
 	q->answer.queue_us = q->pooled.queue_us;
 	q->answer.start_us = q->pooled.start_us;
+	q->answer.woken = q->pooled.woken;
+	q->answer.wake_us = q->pooled.wake_us;
 	jsl_pool_fill_answer(q->worker->pool, q->pooled.number, &q->answer);
 	if (!q->cancelled)
 		request_reply(w, q);
@@ -284,14 +289,16 @@ void worker_act(struct world *w, struct node *n)
 			      "worker %" PRIu64 " stops an instance of %" PRIu64
 			      " for reason %d",
 			      n->id, a.number, a.stop);
-			instance_stop(w, jsl_pool_arg(a.instance));
+			instance_stop(w, jsl_pool_arg(a.instance), a.discard);
 			break;
 		case JSL_POOL_REPORT:
 			rollout_of(w, a.number)->states[n->index] =
 				jsl_pool_report(n->pool, a.number).state;
 			break;
 		case JSL_POOL_HIBERNATE:
-		case JSL_POOL_WAKE: break; /* max_sleeping is 0 */
+			instance_hibernate(w, jsl_pool_arg(a.instance), a.image_bytes);
+			break;
+		case JSL_POOL_WAKE: instance_wake(w, jsl_pool_arg(a.instance)); break;
 		case JSL_POOL_FORGET:
 			if (!jsl_pool_is_candidate(a.number))
 				n->failed_us[a.number] = 0;

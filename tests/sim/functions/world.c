@@ -161,6 +161,9 @@ struct world *world_new(uint64_t seed, unsigned n_workers, unsigned n_gateways)
 					      .ahead = 4,
 					      .drain_us = DRAIN_US,
 					      .replaced_drain_us = REPLACED_DRAIN_US,
+					      .hibernation_bytes = 8192 * MB,
+					      .max_sleeping = 256,
+					      .max_sleep_us = 60 * SECONDS,
 					      .seed = seed};
 	each_node (n, w) {
 		n->index = (unsigned)(n - w->nodes);

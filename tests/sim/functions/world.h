@@ -30,6 +30,7 @@
 #define WALL_US		  (3 * SECONDS) /* of a call, unless its function says more */
 #define DRAIN_US	  WALL_US /* for the streams of an instance that has to stop */
 #define REPLACED_DRAIN_US (8 * SECONDS)
+#define WAKE_US		  (150 * MS)
 #define BASE_BYTES	  (40 * MB)  /* that an instance uses */
 #define LIMIT_BYTES	  (128 * MB) /* that it may use */
 #define OTHER_JDK	  "25"
@@ -45,6 +46,8 @@ enum handler {
 	FAILS, /* it does not start */
 	HANDLERS
 };
+
+enum phase { AWAKE, HIBERNATING, ASLEEP, WAKING };
 
 enum shape { BUFFERED, DOWNLOAD, UPLOAD, HANDSHAKE };
 
@@ -155,6 +158,11 @@ struct instance {
 	bool is_cut;
 	uint64_t called_us;
 	uint64_t retired_us; /* since when it is seen to take no calls, or 0 */
+
+	enum phase phase;
+	bool is_dropped;      /* its pages are only in its image */
+	uint64_t image_bytes; /* on the disk, or allowed */
+	uint64_t step_us;     /* when its hibernation or its wake continues */
 };
 
 struct member {
@@ -219,8 +227,9 @@ struct world {
 	unsigned n_workers, n_gateways;
 	struct node nodes[NODES_MAX]; /* the workers come first */
 	struct jsl_pool_opts pool_opts;
-	uint32_t key_instances[KEYS];
-	struct node *leader; /* NULL: none */
+	uint32_t key_instances[KEYS], key_sleeping[KEYS];
+	unsigned sleep_fault_percent; /* of each step of a hibernation or a wake */
+	struct node *leader;	      /* NULL: none */
 	uint64_t elected_us;
 	unsigned term; /* counts the lost leaders */
 	uint64_t edition;
@@ -231,7 +240,7 @@ struct world {
 
 	bool calling, striking; /* clients call, and faults begin */
 	uint64_t struck_us; /* when a fault or a change last ended; 0: there was none */
-	unsigned n_faults, repeats, streams, cuts;
+	unsigned n_faults, repeats, streams, cuts, hibernations, wakes;
 };
 
 #define each_node(n, w)                   \
@@ -366,13 +375,20 @@ bool instance_is_flawed(const struct instance *i);
 void instance_sicken(struct world *w, struct instance *i, uint64_t us);
 void instance_start(struct world *w, struct node *n, const struct jsl_pool_action *a);
 void instance_run(struct world *w, struct instance *i, struct request *q);
-void instance_stop(struct world *w, struct instance *i);
+void instance_stop(struct world *w, struct instance *i, bool discard);
+void instance_end(struct world *w, struct instance *i, bool unable);
 /** The nested call of @q has ended. */
 void instance_resume(struct world *w, struct request *q);
 /** The running call @q ends. */
 void instance_finish(struct world *w, struct request *q);
 /** Begin a call that was sent ahead, if there is one and it has a place. */
 void instance_run_next(struct world *w, struct instance *i);
+
+/* sleep.c */
+bool instance_is_sleeper(const struct instance *i);
+uint64_t instance_memory(const struct instance *i);
+void instance_hibernate(struct world *w, struct instance *i, uint64_t image_bytes);
+void instance_wake(struct world *w, struct instance *i);
 
 /* streams.c */
 void stream_create(struct call *c);
@@ -395,6 +411,8 @@ void rules_dispatch(struct world *w, const struct instance *i);
 void rules_run(struct world *w, const struct instance *i, const struct request *q);
 void rules_cut(struct world *w, const struct instance *i);
 void rules_start(struct world *w, const struct instance *i);
+void rules_hibernate(struct world *w, const struct instance *i);
+void rules_wake(struct world *w, const struct instance *i);
 /** Check the state ten times a second, from now on. */
 void rules_watch(struct world *w, struct node *n, void *arg);
 /** End the calls and the faults, wait, and check that all has come to rest. */
