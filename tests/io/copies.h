@@ -3,7 +3,7 @@
 #define JSL_TESTS_COPIES_H
 
 /*
- * Copies of the agent and jsl-box in a directory of their own, for tests about where
+ * Copies of the runner's helpers in a directory of their own, for tests about where
  * these files are and who can read them.
  */
 
@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 struct copies {
-	char dir[32], jar[64], box[64];
+	char dir[32], jar[64], box[64], pager[64], twin[64];
 };
 
 static inline void copy_file(const char *from, const char *to, mode_t mode)
@@ -35,18 +35,26 @@ static inline void copy_file(const char *from, const char *to, mode_t mode)
 	close(out);
 }
 
-static inline void copies_init(struct copies *c, mode_t mode)
+static inline void copy_helper(const char *name, const char *to, mode_t mode)
 {
 	char path[512];
 
+	snprintf(path, sizeof(path), "%s/lib/runner/%s", getenv("JSL_BUILD"), name);
+	copy_file(path, to, mode);
+}
+
+static inline void copies_init(struct copies *c, mode_t mode)
+{
 	strcpy(c->dir, "/tmp/jsl-test-XXXXXX");
 	ck_assert_ptr_nonnull(mkdtemp(c->dir));
 	snprintf(c->jar, sizeof(c->jar), "%s/agent.jar", c->dir);
 	snprintf(c->box, sizeof(c->box), "%s/box", c->dir);
-	snprintf(path, sizeof(path), "%s/lib/runner/jsl-agent.jar", getenv("JSL_BUILD"));
-	copy_file(path, c->jar, mode);
-	snprintf(path, sizeof(path), "%s/lib/runner/jsl-box", getenv("JSL_BUILD"));
-	copy_file(path, c->box, mode);
+	snprintf(c->pager, sizeof(c->pager), "%s/jsl-pager", c->dir);
+	snprintf(c->twin, sizeof(c->twin), "%s/jsl-twin.so", c->dir);
+	copy_helper("jsl-agent.jar", c->jar, mode);
+	copy_helper("jsl-box", c->box, mode);
+	copy_helper("jsl-pager", c->pager, mode);
+	copy_helper("jsl-twin.so", c->twin, mode);
 	ck_assert_int_eq(chmod(c->dir, mode), 0);
 }
 
@@ -58,6 +66,8 @@ static inline void copies_become_nobody(const struct copies *c)
 	ck_assert_int_eq(chown(c->dir, NOBODY, NOBODY), 0);
 	ck_assert_int_eq(chown(c->jar, NOBODY, NOBODY), 0);
 	ck_assert_int_eq(chown(c->box, NOBODY, NOBODY), 0);
+	ck_assert_int_eq(chown(c->pager, NOBODY, NOBODY), 0);
+	ck_assert_int_eq(chown(c->twin, NOBODY, NOBODY), 0);
 	ck_assert_int_eq(setgroups(0, NULL), 0);
 	ck_assert_int_eq(setgid(NOBODY), 0);
 	ck_assert_int_eq(setuid(NOBODY), 0);
@@ -68,6 +78,8 @@ static inline void copies_deinit(struct copies *c)
 {
 	unlink(c->jar);
 	unlink(c->box);
+	unlink(c->pager);
+	unlink(c->twin);
 	rmdir(c->dir);
 }
 

@@ -95,10 +95,13 @@ class Machine:
     def install_box(self) -> Path:
         """Copies jsl-box out of the build tree, which the user of the jobs may not reach."""
         build = self.programs.parent
-        box = self.root / f"jsl-box-of-{build.name}"
-        if not box.exists():
-            shutil.copy(build / "lib/runner/jsl-box", box)
-        return box
+        helpers = self.root / f"helpers-of-{build.name}"
+        if not helpers.exists():
+            helpers.mkdir()
+            helpers.chmod(0o755)
+            for helper in build.glob("lib/runner/jsl-*"):  # the runner looks beside jsl-box
+                shutil.copy(helper, helpers)
+        return helpers / "jsl-box"
 
     def launch(self, service: str = PEER, options: str = "") -> bool:
         """Starts the service as its unit does. Returns False if it ends before it is ready."""
