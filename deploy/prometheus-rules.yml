@@ -177,6 +177,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} often fails to start a JVM."
           description: Its sandbox or one of its JDKs is broken, or a start takes over 30 s.
+      - alert: JslWakesFail
+        expr: increase(jsl_instance_ends_total{reason="wake_failed"}[1h]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: "Sleeping instances on {{ $labels.instance }} often fail to wake."
+          description: Their calls wait for a cold start. Read the functions' logs, and check the disk.
       - alert: JslWorkersDie
         expr: increase(jsl_jobs_requeued_total[15m]) > 10
         labels: {severity: warning}

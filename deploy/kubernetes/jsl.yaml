@@ -11,7 +11,8 @@
 #     because another number of voters makes another cluster.
 #  4. Choose a storage class whose volumes support idmapped mounts. NFS does not.
 #  5. Size the volumes. 2Gi leave less than 1 GB for jars and other files; the default limits
-#     of files and caches need 16Gi.
+#     of files and caches need 16Gi. The images of sleeping functions use the same volumes, and
+#     need up to 20Gi more (hibernation-mb).
 ---
 apiVersion: v1
 kind: Namespace

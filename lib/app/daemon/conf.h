@@ -121,6 +121,10 @@ struct jsl_conf {
 		uint32_t log_mb, key_log_mb; /* of files: in total, and for one owner */
 		uint32_t max_body_mb;	     /* of a request */
 		uint64_t handover_ms, stream_drain_ms, leaderless_ms;
+		uint32_t hibernation_mb; /* of all images; 0: instances only freeze */
+		char *hibernation_dir;	 /* NULL: the default */
+		uint32_t max_sleeping;
+		uint64_t max_sleep_ms;
 	} functions;
 };
 

@@ -227,6 +227,10 @@ static const struct jsl_conf__key functions_keys[] = {
 	U64("handover-ms", functions.handover_ms, 0, DAY_MS, 60000),
 	U64("stream-drain-ms", functions.stream_drain_ms, 1, DAY_MS, 30000),
 	U64("leaderless-ms", functions.leaderless_ms, 1000, 365 * DAY_MS, DAY_MS),
+	U32("hibernation-mb", functions.hibernation_mb, 0, 16777216, 20480),
+	STR("hibernation-dir", functions.hibernation_dir, PATH_BYTES, NULL),
+	U32("max-sleeping", functions.max_sleeping, 1, 65536, 256),
+	U64("max-sleep-ms", functions.max_sleep_ms, 1, 365 * DAY_MS, DAY_MS),
 	{0},
 };
 static const struct jsl_conf__key cache_keys[] = {

@@ -113,8 +113,8 @@ void jsl_records_clear_gauges(struct jsl_records *all)
 	jsl_list_foreach (it, &all->records) {
 		Functions__Count *c = &record_of(it)->count;
 
-		c->instances = c->starting = c->running = c->waiting = 0;
-		c->memory_bytes = 0;
+		c->instances = c->starting = c->running = c->waiting = c->sleeping = 0;
+		c->memory_bytes = c->image_bytes = 0;
 	}
 }
 

@@ -27,6 +27,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/machine.c %D%/host/machine.h \
 	%D%/host/metrics.c \
 	%D%/host/problems.c \
+	%D%/host/sleep.c \
 	%D%/host/transcript.c %D%/host/transcript.h \
 	%D%/host/versions.c \
 	%D%/restore/restore.c %D%/restore/restore.h \

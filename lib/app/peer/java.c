@@ -5,10 +5,12 @@
 
 #include <inttypes.h>
 #include <libgen.h>
+#include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/statvfs.h>
+#include <sys/vfs.h>
 
 #include <jsl/err.h>
 
@@ -23,6 +25,20 @@ static void set_unpacking(const struct jsl_conf *conf, struct java_parts *parts,
 	opts->unpack_mb = conf->runner.unpacked_mb;
 	opts->unpack_reserve_mb = jsl_conf_disk_reserve(conf) >> 20;
 	opts->native = conf->functions.native;
+}
+
+/* The data directory of --dev is often on tmpfs, and --check may run before it exists. */
+static const char *hibernation_dir(const struct jsl_conf *conf, const char *data_dir)
+{
+	struct statfs fs;
+
+	if (conf->functions.hibernation_mb == 0)
+		return NULL;
+	if (conf->functions.hibernation_dir != NULL)
+		return conf->functions.hibernation_dir;
+	if (statfs(data_dir, &fs) < 0 || fs.f_type == TMPFS_MAGIC)
+		return "/var/tmp";
+	return data_dir;
 }
 
 static struct jsl_limits limits_of(const struct jsl_application_limits *l,
@@ -80,6 +96,8 @@ void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	snprintf(parts->archive, sizeof(parts->archive), "%s/archive", data_dir);
 	if (conf->runner.archive)
 		ret_opts->cache_dir = parts->archive;
+	ret_opts->hibernation_dir = hibernation_dir(conf, data_dir);
+	ret_opts->hibernation_reserve_mb = jsl_conf_disk_reserve(conf) >> 20;
 	set_unpacking(conf, parts, data_dir, ret_opts);
 	set_applications(conf, parts, ret_opts);
 }
@@ -157,6 +175,10 @@ int java_check(const struct program *p, const struct options *o)
 				       : options_state_dir(state_dir, sizeof(state_dir));
 	java_opts(conf, &parts, data_dir, &opts);
 	r = jsl_runner_check(&opts, print_line, &findings);
+	if (opts.hibernation_dir == NULL)
+		print_line(
+			&findings, "hibernation", false, false,
+			"instances only freeze, because functions.hibernation-mb is 0");
 	check_room(conf, data_dir, &findings);
 	print_verdict(conf, &findings, r);
 	jsl_conf_free(conf);

@@ -25,7 +25,7 @@ struct java_parts {
  * Fill in the options of the runner from @conf. $JSL_AGENT_JAR and $JSL_BOX replace the
  * installed parts. The nodes in @data_dir share the class archives and the
  * directory for unpacked archives there. @ret_opts
- * borrows from @conf and @parts.
+ * borrows from @conf, @parts and @data_dir.
  */
 void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	       const char *data_dir, struct jsl_runner_opts *ret_opts);

@@ -365,7 +365,7 @@ static uint64_t features_of(const struct jsl_conf *conf)
 	uint64_t features = JSL_FEATURE_HANDLERS | JSL_FEATURE_FILES | JSL_FEATURE_WORLD |
 			    JSL_FEATURE_GRADING | JSL_FEATURE_VARIABLES |
 			    JSL_FEATURE_RELEASES | JSL_FEATURE_STREAMS |
-			    JSL_FEATURE_SERVICES;
+			    JSL_FEATURE_SERVICES | JSL_FEATURE_HIBERNATION;
 
 	if (conf->runner.loopback)
 		features |= JSL_FEATURE_LOOPBACK;

@@ -110,6 +110,8 @@ static void respond(struct host *h, const struct host_call *c,
 	answer->cold = c->pooled.cold;
 	answer->queue_us = c->pooled.queue_us;
 	answer->start_us = c->pooled.start_us;
+	answer->woken = c->pooled.woken;
+	answer->wake_us = c->pooled.wake_us;
 	jsl_pool_fill_answer(h->pool, c->pooled.number, answer);
 	if (c->cancelled)
 		h->answers[answer->kind]++;

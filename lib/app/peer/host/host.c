@@ -23,6 +23,7 @@
 #define CLOSED_RECORDS 1024
 
 #define INSTANCE_DESCRIPTORS 12 /* of the peer, for each instance */
+#define SLEEPER_DESCRIPTORS  (INSTANCE_DESCRIPTORS + 1) /* with the image */
 
 /* Samples are frequent while instances work, and until they are frozen (W7). */
 #define ACTIVE_US	 UINT64_C(2000000)
@@ -32,7 +33,7 @@
 
 #define SURVEY_DELAY_US UINT64_C(100000) /* members often change several at a time */
 
-void host__wake(struct host *h, uint64_t at_us)
+void host__schedule(struct host *h, uint64_t at_us)
 {
 	struct timeval tv;
 	uint64_t us;
@@ -56,8 +57,8 @@ void host__act(struct host *h, uint64_t now_us)
 		case JSL_POOL_START: host__start(h, now_us, &a); break;
 		case JSL_POOL_STOP: host__stop(&a); break;
 		case JSL_POOL_CUT: host__cut(&a); break;
-		case JSL_POOL_HIBERNATE:
-		case JSL_POOL_WAKE: break; /* max_sleeping is 0 */
+		case JSL_POOL_HIBERNATE: host__hibernate(&a); break;
+		case JSL_POOL_WAKE: host__wake(now_us, &a); break;
 		case JSL_POOL_FORGET: host__forget(h, a.number); break;
 		case JSL_POOL_REPORT: host__report(h, host__version(h, a.number)); break;
 		case JSL_POOL_FETCH:
@@ -66,8 +67,8 @@ void host__act(struct host *h, uint64_t now_us)
 			break;
 		}
 	}
-	host__wake(h, jsl_min(jsl_pool_deadline(h->pool),
-			      jsl_min(h->sample_us, h->survey_us)));
+	host__schedule(h, jsl_min(jsl_pool_deadline(h->pool),
+				  jsl_min(h->sample_us, h->survey_us)));
 }
 
 /* ---- samples ---- */
@@ -125,9 +126,9 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		host__survey(h, now_us);
 	if (h->sample_us <= now_us)
 		sample(h, now_us);
-	host__wake(h, host__drain(h, now_us));
+	host__schedule(h, host__drain(h, now_us));
 	host__act(h, now_us);
-	host__wake(h, host__diagnose(h, now_us));
+	host__schedule(h, host__diagnose(h, now_us));
 }
 
 void host_leave(struct host *h)
@@ -135,13 +136,13 @@ void host_leave(struct host *h)
 	uint64_t now_us = jsl_now_us();
 
 	host__begin_drain(h, now_us);
-	host__wake(h, now_us);
+	host__schedule(h, now_us);
 }
 
 void host_members_changed(struct host *h)
 {
 	h->survey_us = jsl_min(h->survey_us, jsl_now_us() + SURVEY_DELAY_US);
-	host__wake(h, h->survey_us);
+	host__schedule(h, h->survey_us);
 }
 
 static void on_change(struct daemon_node *owner)
@@ -181,14 +182,27 @@ void host_take(struct host *h, const struct jsl_node_request *request)
 
 /* ---- the object ---- */
 
-/* Instances get half of the descriptors, so that links and the journal never lack one. */
-static uint64_t most_instances(void)
+static uint64_t descriptors(void)
 {
 	struct rlimit limit;
 
-	if (getrlimit(RLIMIT_NOFILE, &limit) < 0)
-		return UINT64_MAX;
-	return jsl_max(limit.rlim_cur / 2 / INSTANCE_DESCRIPTORS, 1);
+	return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : UINT64_MAX;
+}
+
+/* Instances get half of the descriptors, so that links and the journal never lack one. */
+static uint64_t most_instances(void)
+{
+	return jsl_max(descriptors() / 2 / INSTANCE_DESCRIPTORS, 1);
+}
+
+/* Sleeping instances get a further eighth, because memory hardly limits their number. */
+static void limit_hibernation(const struct jsl_conf *conf, struct jsl_pool_opts *pool)
+{
+	uint64_t most = descriptors() / 8 / SLEEPER_DESCRIPTORS;
+
+	pool->hibernation_bytes = (uint64_t)conf->functions.hibernation_mb << 20;
+	pool->max_sleeping = (uint32_t)jsl_min(conf->functions.max_sleeping, most);
+	pool->max_sleep_us = conf->functions.max_sleep_ms * 1000;
 }
 
 uint64_t host_instance_bytes_max(const struct jsl_conf *conf)
@@ -214,6 +228,7 @@ static void make_cores(struct host *h)
 	pool.alone_bytes = host_instance_bytes_max(h->owner->daemon->conf);
 	pool.drain_us = h->owner->daemon->conf->queue.drain_ms * 1000;
 	pool.replaced_drain_us = h->owner->daemon->conf->functions.stream_drain_ms * 1000;
+	limit_hibernation(h->owner->daemon->conf, &pool);
 	evutil_secure_rng_get_bytes(&pool.seed, sizeof(pool.seed));
 	h->pool = jsl_pool_new(&pool);
 	h->records = jsl_records_new(CLOSED_RECORDS);

@@ -25,7 +25,12 @@
 struct event;
 
 /* Beyond enum jsl_pool_stop: the ends of instances that the pool has not ordered. */
-enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_ENDS };
+enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_END_WAKE_FAILED, HOST_ENDS };
+
+/* The outcomes of a hibernation. */
+enum { HOST_SLEEPING, HOST_FROZEN, HOST_SLEEPS };
+
+#define HOST_WAKE_BOUNDS 9 /* of the histogram of wake times */
 
 /** How a streamed response has ended. */
 enum host_stream_end {
@@ -54,6 +59,13 @@ struct host_version {
 	struct jsl_blob *failure; /* the encoded result of its first failed start */
 };
 
+/** All members are 0 while the instance is awake. */
+struct host_sleep {
+	bool is_early, only_freezes; /* as the pool has ordered it */
+	bool was_frozen; /* further failures to write the image are not reported */
+	uint64_t waking_since_us;
+};
+
 struct host_instance {
 	struct jsl_list link;
 	struct host *host;
@@ -64,6 +76,7 @@ struct host_instance {
 	struct jsl_logs_tail held;
 	uint64_t id, started_us;
 	bool ready, health_path_fails, is_cut;
+	struct host_sleep sleep;
 	struct transcript transcript; /* while it is a candidate */
 	enum jsl_pool_stop
 		stop; /* JSL_POOL_STOP_DRAINED unless the pool has another reason */
@@ -92,7 +105,7 @@ struct host {
 	struct jsl_logs *logs;
 	struct jsl_catalog_observer log_observer;
 	uint64_t memory_bytes;
-	uint64_t least_bytes; /* that an instance counts for */
+	uint64_t least_bytes; /* that an instance counts for while it is awake */
 
 	struct jsl_map calls; /* by the id of their request */
 	struct jsl_map versions;
@@ -119,6 +132,7 @@ struct host {
 
 	uint64_t starts, ends[HOST_ENDS], answers[JSL_ANSWER_LOST];
 	uint64_t stream_ends[HOST_STREAM_ENDS];
+	uint64_t sleeps[HOST_SLEEPS], wakes[HOST_WAKE_BOUNDS + 1], wakes_us;
 };
 
 /** NULL if the code of the version is not here. */
@@ -133,7 +147,7 @@ static inline struct host_version *host__version(const struct host *h, uint64_t 
 /** Carry out the actions of the pool, and set the timer. */
 void host__act(struct host *h, uint64_t now_us);
 /** Make the timer fire at @at_us at the latest. */
-void host__wake(struct host *h, uint64_t at_us);
+void host__schedule(struct host *h, uint64_t at_us);
 /** Instances are at work, so their memory may change. */
 void host__note_activity(struct host *h, uint64_t now_us);
 
@@ -180,7 +194,8 @@ void host__stop(const struct jsl_pool_action *a);
 /** The pool has moved the instances of the candidate @from to @to. */
 void host__move_instances(struct host *h, const struct host_version *from,
 			  struct host_version *to);
-/** Tell the pool the memory and the CPU time of each instance. */
+/** Tell the pool the memory and the CPU time of @i, or of each instance. */
+void host__measure_instance(const struct host_instance *i, uint64_t now_us);
 void host__measure(struct host *h, uint64_t now_us);
 void host__free_instances(struct host *h);
 
@@ -210,9 +225,19 @@ void host__log_event(struct host_instance *i, Functions__Stream stream,
 void host__log_failure(struct host_instance *i, const char *request_id,
 		       const struct jsl_call_result *result);
 
+/* metrics.c */
+void host__count_wake(struct host *h, uint64_t wake_us);
+
 /* problems.c */
 /** Report the problems of functions if that is due. Returns when to call this again. */
 uint64_t host__diagnose(struct host *h, uint64_t now_us);
+
+/* sleep.c */
+void host__hibernate(const struct jsl_pool_action *a);
+void host__wake(uint64_t now_us, const struct jsl_pool_action *a);
+/** The on_asleep and on_awake of an instance. */
+void host__asleep(void *instance, const struct jsl_sleep_info *info);
+void host__awake(void *instance);
 
 /* versions.c */
 /** Begin to follow the catalog. */

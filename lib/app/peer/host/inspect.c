@@ -44,6 +44,18 @@ static bool selects(const Functions__InstancesQuery *q, const struct host_instan
 
 /* ---- the list ---- */
 
+static void describe_sleep(const struct jsl_pool_instance_info *info, uint64_t now_us,
+			   Functions__Instance *m)
+{
+	JSL_STORE_SET(m, wakes, info->wakes);
+	if (info->wakes > 0)
+		JSL_STORE_SET(m, last_wake_us, info->last_wake_us);
+	if (info->image_bytes > 0)
+		JSL_STORE_SET(m, image_bytes, info->image_bytes);
+	if (info->state == JSL_POOL_IS_SLEEPING || info->state == JSL_POOL_IS_FROZEN)
+		JSL_STORE_SET(m, asleep_ms, (now_us - info->asleep_since_us) / 1000);
+}
+
 static Functions__Instance describe(const struct host_instance *i, uint64_t now_us)
 {
 	static const Functions__Instance__State states[] = {
@@ -53,6 +65,10 @@ static Functions__Instance describe(const struct host_instance *i, uint64_t now_
 		[JSL_POOL_IS_BUSY] = FUNCTIONS__INSTANCE__STATE__BUSY,
 		[JSL_POOL_IS_UNHEALTHY] = FUNCTIONS__INSTANCE__STATE__UNHEALTHY,
 		[JSL_POOL_IS_STOPPING] = FUNCTIONS__INSTANCE__STATE__STOPPING,
+		[JSL_POOL_IS_HIBERNATING] = FUNCTIONS__INSTANCE__STATE__HIBERNATING,
+		[JSL_POOL_IS_SLEEPING] = FUNCTIONS__INSTANCE__STATE__SLEEPING,
+		[JSL_POOL_IS_FROZEN] = FUNCTIONS__INSTANCE__STATE__FROZEN,
+		[JSL_POOL_IS_WAKING] = FUNCTIONS__INSTANCE__STATE__WAKING,
 	};
 	struct jsl_pool_instance_info info = jsl_pool_instance_info(i->pooled);
 	Functions__Instance m = FUNCTIONS__INSTANCE__INIT;
@@ -67,6 +83,8 @@ static Functions__Instance describe(const struct host_instance *i, uint64_t now_
 	m.running = info.running;
 	m.calls = info.calls;
 	JSL_STORE_SET(&m, streams, info.streams);
+	if (i->version->settings.hibernate)
+		describe_sleep(&info, now_us, &m);
 	return m;
 }
 
@@ -182,6 +200,7 @@ static const char *error_text(int err)
 	case -EAGAIN: return "its JVM has not started yet; try again";
 	case -EBUSY: return "too many requests are waiting for its dump; try again";
 	case -ESHUTDOWN: return "its JVM has stopped";
+	case -EHOSTDOWN: return "it is sleeping or frozen; call the function to wake it";
 	case -ETIMEDOUT:
 		return "its JVM did not respond in time; it may lack memory or CPU";
 	default: return jsl_strerror(err);

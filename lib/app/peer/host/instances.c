@@ -27,6 +27,13 @@ static const char *const stop_texts[JSL_POOL_STOP_END] = {
 	[JSL_POOL_STOP_WORKER] = "the worker is stopping",
 	[JSL_POOL_STOP_UNHEALTHY] = "it was unhealthy",
 	[JSL_POOL_STOP_ABORTED] = "its rollout was aborted",
+	[JSL_POOL_STOP_EXPIRED] = "it had slept for functions.max-sleep-ms",
+	[JSL_POOL_STOP_NO_DISK] =
+		("it was evicted, because the worker's images had reached "
+		 "functions.hibernation-mb"),
+	[JSL_POOL_STOP_SLEEPERS] =
+		("too many instances were sleeping for its API key's --sleeping, "
+		 "functions.max-sleeping or the worker's limit of open files"),
 };
 
 /* ---- candidates (W14) ---- */
@@ -76,7 +83,7 @@ static void on_health(void *arg, bool healthy, const char *why)
 	i->health_path_fails = !healthy;
 	jsl_pool_set_healthy(i->host->pool, i->pooled, healthy);
 	host__act(i->host, jsl_now_us());
-	host__wake(i->host, i->host->diagnose_us);
+	host__schedule(i->host, i->host->diagnose_us);
 }
 
 static void on_degraded(void *arg, const char *why)
@@ -91,7 +98,7 @@ static void on_degraded(void *arg, const char *why)
 
 /* ---- samples ---- */
 
-static void measure(const struct host_instance *i, uint64_t now_us)
+void host__measure_instance(const struct host_instance *i, uint64_t now_us)
 {
 	uint64_t bytes = jsl_instance_memory(i->jvm);
 
@@ -104,7 +111,7 @@ static void measure(const struct host_instance *i, uint64_t now_us)
 void host__measure(struct host *h, uint64_t now_us)
 {
 	jsl_list_foreach (it, &h->instances)
-		measure(host_instance_of(it), now_us);
+		host__measure_instance(host_instance_of(it), now_us);
 }
 
 /* ---- ends ---- */
@@ -124,6 +131,12 @@ static bool is_fault_of_worker(enum jsl_status status)
 	       status == JSL_STATUS_CANCELLED;
 }
 
+static bool is_eviction(enum jsl_pool_stop stop)
+{
+	return stop == JSL_POOL_STOP_EVICTED || stop == JSL_POOL_STOP_DISPLACED ||
+	       stop == JSL_POOL_STOP_NO_DISK || stop == JSL_POOL_STOP_SLEEPERS;
+}
+
 static void end(struct host_instance *i, uint64_t now_us, const struct jsl_result *why)
 {
 	Functions__Count *count = jsl_record_count(i->version->record);
@@ -135,10 +148,13 @@ static void end(struct host_instance *i, uint64_t now_us, const struct jsl_resul
 		host__candidate_failed(i, why);
 	if (why->status == JSL_STATUS_OK) {
 		h->ends[i->stop]++;
-		count->evictions += i->stop == JSL_POOL_STOP_EVICTED ||
-				    i->stop == JSL_POOL_STOP_DISPLACED;
+		count->evictions += is_eviction(i->stop);
 		host__log_event(i, FUNCTIONS__STREAM__END, NULL,
 				"the instance has ended: ", stop_texts[i->stop], NULL);
+	} else if (i->sleep.waking_since_us != 0) {
+		h->ends[HOST_END_WAKE_FAILED]++;
+		host__log_event(i, FUNCTIONS__STREAM__END, NULL,
+				"the instance did not wake: ", why->message, why->detail);
 	} else if (i->ready) {
 		h->ends[JSL_POOL_STOP_DRAINED]++;
 		host__log_event(i, FUNCTIONS__STREAM__END, NULL,
@@ -171,7 +187,7 @@ static void on_end(void *arg, const struct jsl_result *why)
 	end(i, now_us, why);
 	free_instance(i);
 	host__act(h, now_us);
-	host__wake(h, h->diagnose_us);
+	host__schedule(h, h->diagnose_us);
 }
 
 static void on_draining(void *arg)
@@ -179,7 +195,10 @@ static void on_draining(void *arg)
 	const struct host_instance *i = arg;
 	uint64_t now_us = jsl_now_us();
 
-	jsl_pool_draining(i->host->pool, now_us, i->pooled);
+	if (jsl_pool_instance_info(i->pooled).state == JSL_POOL_IS_HIBERNATING)
+		jsl_pool_cannot_hibernate(i->host->pool, i->pooled);
+	else
+		jsl_pool_draining(i->host->pool, now_us, i->pooled);
 	host__act(i->host, now_us);
 }
 
@@ -223,7 +242,10 @@ void host__stop(const struct jsl_pool_action *a)
 	struct host_instance *i = jsl_pool_arg(a->instance);
 
 	i->stop = a->stop;
-	jsl_instance_stop(i->jvm);
+	if (a->discard)
+		jsl_instance_kill(i->jvm);
+	else
+		jsl_instance_stop(i->jvm);
 }
 
 void host__free_instances(struct host *h)
@@ -246,7 +268,7 @@ static void on_ready(void *arg)
 			text, NULL);
 	jsl_pool_limit_streams(i->pooled, jsl_instance_max_streams(i->jvm));
 	jsl_pool_ready(i->host->pool, now_us, i->pooled);
-	measure(i, now_us);
+	host__measure_instance(i, now_us);
 	host__act(i->host, now_us);
 }
 
@@ -267,6 +289,7 @@ static int launch(struct host_instance *i)
 	opts.start_ms = v->settings.start_ms;
 	opts.owner = v->settings.owner;
 	opts.share = v->settings.owner_share;
+	opts.hibernate = v->settings.hibernate;
 	opts.arg = i;
 	opts.on_ready = on_ready;
 	opts.on_detach = host__detached;
@@ -276,6 +299,8 @@ static int launch(struct host_instance *i)
 	opts.on_log = on_log;
 	opts.on_health = on_health;
 	opts.on_degraded = on_degraded;
+	opts.on_asleep = host__asleep;
+	opts.on_awake = host__awake;
 	opts.on_end = on_end;
 	r = jsl_instance_new(&i->jvm, i->host->runner, &opts);
 	jsl_spec_free(spec);

@@ -5,6 +5,20 @@
 #include "app/peer/host/host_int.h"
 #include "base/util.h"
 
+/* From a frozen instance to a large image on a slow disk. */
+static const uint32_t wake_bounds_ms[HOST_WAKE_BOUNDS] = {10,  25,   50,   100,	 250,
+							  500, 1000, 2500, 10000};
+
+void host__count_wake(struct host *h, uint64_t wake_us)
+{
+	size_t i = 0;
+
+	while (i < HOST_WAKE_BOUNDS && wake_us > wake_bounds_ms[i] * UINT64_C(1000))
+		i++;
+	h->wakes[i]++;
+	h->wakes_us += wake_us;
+}
+
 static void put_counters(const struct host *h, struct evbuffer *out)
 {
 	static const char *const ends[HOST_ENDS] = {
@@ -22,6 +36,7 @@ static void put_counters(const struct host *h, struct evbuffer *out)
 		[JSL_POOL_STOP_NO_DISK] = "image_evicted",
 		[JSL_POOL_STOP_SLEEPERS] = "sleeping_limit",
 		[HOST_END_START_FAILED] = "start_failed",
+		[HOST_END_WAKE_FAILED] = "wake_failed",
 	};
 	static const char *const answers[JSL_ANSWER_LOST] = {
 		[JSL_ANSWER_ANSWERED] = "answered", [JSL_ANSWER_FAILED] = "failed",
@@ -55,6 +70,26 @@ static void put_streams(const struct host *h, struct evbuffer *out, uint32_t ope
 			     "reason", ends, h->stream_ends, JSL_COUNT(ends));
 }
 
+static void put_sleeps(const struct host *h, struct evbuffer *out, uint64_t image_bytes)
+{
+	static const char *const outcomes[HOST_SLEEPS] = {
+		[HOST_SLEEPING] = "sleeping",
+		[HOST_FROZEN] = "frozen",
+	};
+	uint64_t limit_mb = h->owner->daemon->conf->functions.hibernation_mb;
+
+	jsl_metrics_gauge(out, "instance_image_bytes",
+			  "Disk space of the images of sleeping instances", image_bytes);
+	jsl_metrics_gauge(out, "instance_image_limit_bytes",
+			  "Disk space that all images may use", limit_mb << 20);
+	jsl_metrics_counters(out, "instance_sleeps_total",
+			     "Hibernations of instances, by outcome", "outcome", outcomes,
+			     h->sleeps, HOST_SLEEPS);
+	jsl_metrics_histogram(out, "instance_wake_seconds",
+			      "Time that instances took to wake", wake_bounds_ms,
+			      h->wakes, HOST_WAKE_BOUNDS, h->wakes_us);
+}
+
 static void put_logs(const struct host *h, struct evbuffer *out)
 {
 	struct jsl_logs_stats s = jsl_logs_stats(h->logs);
@@ -70,9 +105,12 @@ static void put_logs(const struct host *h, struct evbuffer *out)
 
 void host_metrics(const struct host *h, struct evbuffer *out)
 {
-	static const char *const states[] = {[0] = "starting", "busy", "idle", "ending"};
+	static const char *const states[] = {[0] = "starting", "busy",	      "idle",
+					     "ending",	       "hibernating", "sleeping",
+					     "frozen",	       "waking"};
 	struct jsl_pool_stats s = jsl_pool_stats(h->pool, 0);
-	const uint64_t instances[] = {s.starting, s.busy, s.idle, s.ending};
+	const uint64_t instances[] = {s.starting,    s.busy,	 s.idle,   s.ending,
+				      s.hibernating, s.sleeping, s.frozen, s.waking};
 
 	jsl_metrics_gauges(out, "instances", "Instances of handlers, by state", "state",
 			   states, instances, JSL_COUNT(states));
@@ -86,6 +124,7 @@ void host_metrics(const struct host *h, struct evbuffer *out)
 	jsl_metrics_gauge(out, "instance_memory_limit_bytes",
 			  "Memory that all instances may use", h->memory_bytes);
 	put_streams(h, out, s.streams);
+	put_sleeps(h, out, s.image_bytes);
 	put_logs(h, out);
 	put_counters(h, out);
 }

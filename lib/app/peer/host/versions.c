@@ -167,11 +167,14 @@ struct jsl_blob *host__counts(struct host *h, struct jsl_bytes query)
 		Functions__Count *count = jsl_record_count(version_of(it)->record);
 		struct jsl_pool_stats s = jsl_pool_stats(h->pool, it->key.lo);
 
-		count->instances += s.starting + s.busy + s.idle + s.ending;
+		count->instances += s.starting + s.busy + s.idle + s.ending +
+				    s.hibernating + s.waking;
 		count->starting += s.starting;
 		count->running += s.running;
 		count->waiting += s.waiting;
 		count->memory_bytes += s.memory_bytes;
+		JSL_STORE_SET(count, sleeping, count->sleeping + s.sleeping + s.frozen);
+		JSL_STORE_SET(count, image_bytes, count->image_bytes + s.image_bytes);
 	}
 	return jsl_records_counts(h->records, query);
 }
@@ -214,7 +217,7 @@ static void on_candidate(void *arg, const Store__Candidate *c)
 		host__decline(h, c->id, "the worker is stopping");
 	else if (take_offer(h, now_us, c) < 0)
 		host__decline(h, c->id, "the worker is out of memory");
-	host__wake(h, now_us);
+	host__schedule(h, now_us);
 }
 
 /* Without memory the version starts its own instances, and the leader ends these. */
@@ -242,7 +245,7 @@ static void on_leader_lost(void *arg)
 	struct host *h = arg;
 
 	jsl_pool_orphan_candidates(h->pool, jsl_now_us());
-	host__wake(h, jsl_pool_deadline(h->pool));
+	host__schedule(h, jsl_pool_deadline(h->pool));
 }
 
 static void on_complete(void *arg)
@@ -250,7 +253,7 @@ static void on_complete(void *arg)
 	struct host *h = arg;
 
 	jsl_pool_abort_orphans(h->pool);
-	host__wake(h, jsl_pool_deadline(h->pool));
+	host__schedule(h, jsl_pool_deadline(h->pool));
 }
 
 /* ---- from the catalog to the pool ---- */
@@ -324,7 +327,7 @@ static void on_change(void *arg, uint64_t number)
 		jsl_pool_remove(h->pool, now_us, number);
 	if (concerns_pool(h, e))
 		host__introduce(h, now_us, number);
-	host__wake(h, now_us);
+	host__schedule(h, now_us);
 }
 
 static int load(struct host *h, uint64_t now_us, const Store__Endpoint *e,
@@ -353,7 +356,7 @@ static void on_code(void *arg, uint64_t number, const Store__Endpoint *e,
 		jsl_pool_remove(h->pool, now_us, number);
 	else if (jsl_pool_has(h->pool, number) && load(h, now_us, e, code) < 0)
 		jsl_pool_fetch_failed(h->pool, now_us, number);
-	host__wake(h, now_us);
+	host__schedule(h, now_us);
 }
 
 void host__observe(struct host *h)

@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The sleeps and wakes of instances. The pool decides when they happen (W25), and the
+ * runner carries them out (W23). The host passes the events on, and notes them in the
+ * function's log.
+ */
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "app/peer/host/host_int.h"
+#include "base/clock.h"
+
+#define MB (UINT64_C(1) << 20)
+
+void host__hibernate(const struct jsl_pool_action *a)
+{
+	struct host_instance *i = jsl_pool_arg(a->instance);
+
+	i->sleep.is_early = a->early;
+	i->sleep.only_freezes = a->image_bytes == 0;
+	if (jsl_instance_hibernate(i->jvm, a->image_bytes) < 0)
+		jsl_pool_cannot_hibernate(i->host->pool, i->pooled);
+}
+
+static void note_sleeping(struct host_instance *i, const struct jsl_sleep_info *info)
+{
+	char text[128];
+
+	snprintf(text, sizeof(text),
+		 ": its image has %" PRIu64 " MB, and was saved in %" PRIu64 " ms",
+		 (info->image_bytes + MB / 2) / MB, info->duration_us / 1000);
+	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
+			i->sleep.is_early ? "the instance is sleeping before idle_ms, to "
+					    "make room for other instances"
+					  : "the instance is sleeping",
+			text, NULL);
+	i->host->sleeps[HOST_SLEEPING]++;
+}
+
+static void note_frozen(struct host_instance *i, const struct jsl_sleep_info *info)
+{
+	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
+			"the instance is frozen, and keeps its memory: ",
+			i->sleep.only_freezes
+				? "functions.hibernation-mb leaves no space for its image"
+				: info->why,
+			NULL);
+	i->host->sleeps[HOST_FROZEN]++;
+	i->sleep.was_frozen = true;
+}
+
+void host__asleep(void *instance, const struct jsl_sleep_info *info)
+{
+	struct host_instance *i = instance;
+	struct jsl_pool_sleep sleep = {.image_bytes = info->image_bytes,
+				       .bytes = jsl_instance_memory(i->jvm),
+				       .may_retry = info->may_retry};
+	uint64_t now_us = jsl_now_us();
+
+	if (info->image_bytes > 0)
+		note_sleeping(i, info);
+	else if (!i->sleep.was_frozen)
+		note_frozen(i, info);
+	jsl_pool_asleep(i->host->pool, now_us, i->pooled, &sleep);
+	host__act(i->host, now_us);
+}
+
+void host__wake(uint64_t now_us, const struct jsl_pool_action *a)
+{
+	struct host_instance *i = jsl_pool_arg(a->instance);
+
+	i->sleep.waking_since_us = now_us;
+	if (jsl_instance_wake(i->jvm) < 0)
+		jsl_pool_draining(i->host->pool, now_us, i->pooled);
+}
+
+void host__awake(void *instance)
+{
+	struct host_instance *i = instance;
+	uint64_t now_us = jsl_now_us(), wake_us = now_us - i->sleep.waking_since_us;
+	char text[32];
+
+	i->sleep = (struct host_sleep){0};
+	snprintf(text, sizeof(text), "%" PRIu64 " ms", wake_us / 1000);
+	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL, "the instance has woken in ",
+			text, NULL);
+	host__count_wake(i->host, wake_us);
+	jsl_pool_awake(i->host->pool, now_us, i->pooled);
+	host__measure_instance(i, now_us);
+	host__note_activity(i->host, now_us);
+	host__act(i->host, now_us);
+}
