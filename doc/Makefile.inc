@@ -20,6 +20,7 @@ docoperationsdir = $(docdir)/operations
 dist_docoperations_DATA = \
 	%D%/operations/api-keys.md \
 	%D%/operations/cluster.md \
+	%D%/operations/hibernation.md \
 	%D%/operations/install.md \
 	%D%/operations/kubernetes.md \
 	%D%/operations/monitoring.md \
