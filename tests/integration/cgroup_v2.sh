@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Control groups of version 2, also on a machine that has version 1. The test starts a kernel that
 # runs as a process (user-mode-linux). This kernel can read the files of the machine, but not
-# write them. Without user-mode-linux the test is skipped. The build does not depend on it,
-# because it exists for amd64 only.
+# write them, so it gets a small disk for the images of sleeping instances. Without user-mode-linux
+# the test is skipped. The build does not depend on it, because it exists for amd64 only.
 WAIT_S=900
 
 # ---- outside: start the kernel, with this file as its first process
@@ -19,9 +19,12 @@ outside() {
 	fi
 	tmp=$(mktemp -d)
 	trap 'rm -rf "$tmp"' EXIT
+	# The file is sparse. Its size covers the reserve that images leave for the journal.
+	/sbin/mkfs.ext4 -q "$tmp/disk" 2G || exit 1
 	TMPDIR=$tmp timeout -k 5 $WAIT_S linux.uml rootfstype=hostfs rootflags=/ ro mem=2048M \
 		"init=$(realpath "$0")" JSL_BUILD="$JSL_BUILD" con=null con0=fd:0,fd:1 quiet \
-		umid="jsl-$$" uml_dir="$tmp" </dev/null 2>&1 | tr -d "\r" >"$tmp/out"
+		umid="jsl-$$" uml_dir="$tmp" ubd0="$tmp/disk" root=/dev/root \
+		</dev/null 2>&1 | tr -d "\r" >"$tmp/out"
 	cat "$tmp/out"
 	rc=0
 	expect '^shared: .* is not delegated: other processes are in it'
@@ -29,6 +32,7 @@ outside() {
 	refuse '^plain: .*/plain.service/jsl-supervisor'
 	expect '^alone: .* version 2, below /sys/fs/cgroup/alone'
 	expect '^alone: ok +trial'
+	expect '^alone: ok +hibernation' # a handler has slept in an image, and has woken
 	expect '^alone: /sys/fs/cgroup/alone/jsl-supervisor$'
 	expect '^tests: 100%: Checks: [1-9][0-9]*, Failures: 0, Errors: 0'
 	expect '^shares: 100%: Checks: 1,'
@@ -70,7 +74,7 @@ within() {
 # has a limit of 60 s, which this kernel can exceed while other programs run.
 check() {
 	for _ in 1 2 3; do
-		within "$1" "$peer" --check >/run/check || true
+		within "$1" "$peer" --check --data-dir /run/disk >/run/check || true
 		grep -q 'no result within' /run/check || break
 	done
 	sed "s/^/$2: /" /run/check
@@ -85,6 +89,9 @@ inside() {
 	mount -t sysfs sysfs /sys
 	mount -t tmpfs tmpfs /run # not on /tmp, which may have the build tree
 	export TMPDIR=/run TEMP=/run
+	mkdir /run/disk
+	mknod /run/ubda b 98 0
+	mount -t ext4 /run/ubda /run/disk
 	mount -t cgroup2 cgroup2 /sys/fs/cgroup
 	echo "+memory +pids +cpu" >/sys/fs/cgroup/cgroup.subtree_control
 	within shared sh -c "$peer --check; true" | sed 's/^/shared: /'

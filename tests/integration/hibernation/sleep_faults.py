@@ -1,0 +1,136 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""W23, W24: a fault during a sleep costs at most one start, and images reveal nothing."""
+
+import os
+import secrets
+import signal
+import time
+import unittest
+
+from fixture import Cluster, paused, read_proc, wait_for, with_descendants
+from sleeping_function import Function, images, processes, require_images
+
+FAILED_WAKES = 'jsl_instance_ends_total{reason="wake_failed"}'
+SECRET = secrets.token_hex(16)
+
+require_images()
+cluster = Cluster().start()
+peer = cluster.peers[0]
+
+
+def jvms() -> list[int]:
+    """The JVM of the function, and its twin while it has one."""
+    return processes(peer, "/java", "jsl-twin")
+
+
+def await_pager() -> int:
+    return wait_for("a pager", lambda: processes(peer, "jsl-pager"), interval_s=0.001)[0]
+
+
+class Faults(unittest.TestCase):
+    def setUp(self) -> None:
+        wait_for("the end of earlier instances", lambda: not jvms() and not images(peer))
+        self.f = self.enterContext(Function(cluster, "f", first="/fill?1", env={"SECRET": SECRET}))
+        self.f.await_state("sleeping")
+        self.before = peer.client.metrics()
+
+    def increase(self, metric: str) -> float:
+        return peer.client.metrics()[metric] - self.before[metric]
+
+    def assert_one_start_recovers(self) -> None:
+        self.f.expect_new_instance()
+        self.f.expect_wake()
+        self.assertEqual(1, self.increase("jsl_instance_starts_total"))
+        self.assertEqual(0, self.increase('jsl_instance_ends_total{reason="start_failed"}'))
+
+    def begin_long_save(self) -> int:
+        """Returns the pager."""
+        self.f.expect_same_instance("/fill?100")
+        self.f.await_state("hibernating")
+        return await_pager()
+
+    def test_a_damaged_image_is_not_restored(self) -> None:
+        content = bytearray(images(peer)[0].read_bytes())
+        middle = slice(len(content) // 2, len(content) // 2 + 8192)  # more than any padding
+        content[middle] = bytes(byte ^ 1 for byte in content[middle])
+        images(peer)[0].write_bytes(content)
+        self.assert_one_start_recovers()
+        self.assertEqual(1, self.increase(FAILED_WAKES))
+        self.f.await_log("the instance did not wake")
+
+    def test_a_truncated_image_is_not_restored(self) -> None:
+        os.truncate(images(peer)[0], 1 << 20)
+        self.assert_one_start_recovers()
+
+    def test_an_earlier_image_is_not_restored(self) -> None:
+        earlier = images(peer)[0].read_bytes()
+        self.f.expect_wake()
+        self.f.await_state("sleeping")
+        images(peer)[0].write_bytes(earlier)
+        self.assert_one_start_recovers()
+
+    def test_a_stray_sigcont_ends_the_instance(self) -> None:
+        os.kill(jvms()[0], signal.SIGCONT)
+        self.assert_one_start_recovers()
+
+    def test_a_killed_jvm_loses_its_image(self) -> None:
+        os.kill(jvms()[0], signal.SIGKILL)
+        wait_for("the image to be deleted", lambda: not images(peer))
+        self.assert_one_start_recovers()
+
+    def test_a_failed_save_leaves_the_instance_intact(self) -> None:
+        os.kill(self.begin_long_save(), signal.SIGKILL)
+        self.f.await_log("the instance is frozen")
+        self.f.expect_same_instance()
+        self.f.expect_wake()
+
+    def test_a_call_does_not_wait_for_a_stalled_save(self) -> None:
+        with paused(self.begin_long_save()):
+            self.f.expect_same_instance()
+        self.assertNotIn("frozen", self.f.log())
+        self.f.expect_wake()
+
+    def test_a_twin_that_drops_nothing_ends_the_instance(self) -> None:
+        with paused(self.begin_long_save()):
+            os.kill(jvms()[1], signal.SIGSTOP)
+        self.f.await_end("the instance has failed")
+        self.assert_one_start_recovers()
+
+    def test_a_child_process_leads_to_a_normal_stop(self) -> None:
+        self.f.expect_same_instance("/child")
+        self.f.await_end("hook after call 2")
+        self.assertRegex(self.f.log(), "note: .*child process")
+        self.assert_one_start_recovers()
+
+    def test_written_pages_of_a_file_mapping_survive(self) -> None:
+        self.f.expect_same_instance("/scatter?8")
+        self.f.expect_wake()
+
+    def test_excessive_mappings_are_only_frozen(self) -> None:
+        self.f.expect_same_instance("/reserve?4096")
+        self.f.expect_wake("frozen")
+
+    def test_a_call_may_arrive_at_any_step(self) -> None:
+        for delay_ms in range(90, 400, 10):
+            self.f.expect_same_instance()
+            time.sleep(delay_ms / 1000)  # every timing must pass
+
+    def test_the_image_has_no_readable_secret(self) -> None:
+        content = images(peer)[0].read_bytes()
+        self.assertGreater(len(content), 1 << 20)
+        self.assertFalse(SECRET.encode() in content or b"java/lang" in content)
+
+    def test_a_killed_worker_leaves_no_image_and_no_process(self) -> None:
+        self.assertEqual(0, images(peer)[0].stat().st_nlink)
+        os.kill(self.begin_long_save(), signal.SIGSTOP)
+        family = with_descendants([peer.process.pid])
+        peer.kill()
+        wait_for("all processes to end",
+                 lambda: not any(read_proc(f"/proc/{pid}/cmdline") for pid in family))
+        cluster.start()
+        self.assertEqual("1", self.f.api.retry("GET", "/fn/f/").text)
+
+
+with cluster:
+    unittest.main()

@@ -1,0 +1,84 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""W23: handlers and servers sleep under each user, with and without control groups."""
+
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import unittest
+from pathlib import Path
+
+from fixture import BUILD, Cluster, DevCluster
+from sleeping_function import HANDLER, SERVER, Function, images, require_images
+
+PEER_FILES = ["bin/.libs/jsl-peer", "lib/.libs/libjsl.so.0", "lib/io/jsl-writer",
+              "lib/runner/jsl-agent.jar", "lib/runner/jsl-box", "lib/runner/jsl-pager",
+              "lib/runner/jsl-twin.so"]
+
+
+def check(cluster: Cluster) -> str:
+    """The output of jsl-peer --check, which must succeed."""
+    cluster.configure()
+    return subprocess.check_output([*cluster.peers[0].command(), "--check"], text=True)
+
+
+def run_peer_as_nobody(cluster: Cluster) -> None:
+    """The peer runs from a copy, because that user may not reach the build tree."""
+    peer, copy = cluster.peers[0], cluster.dir / "bin"
+    copy.mkdir()
+    for file in PEER_FILES:
+        shutil.copy(BUILD / file, copy)
+    for directory in cluster.data, cluster.dir / "log":
+        directory.mkdir()
+        shutil.chown(directory, "nobody")
+    peer.programs = copy
+    peer.prefix = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups",
+                   "--no-new-privs", "env", f"LD_LIBRARY_PATH={copy}"]
+
+
+class Setups(unittest.TestCase):
+    def assert_both_kinds_sleep(self, cluster: Cluster) -> None:
+        cluster.start()
+        for name, kind in ("handler", HANDLER), ("server", SERVER):
+            f = Function(cluster, name, kind, first="/fill?16")
+            f.expect_wake()
+            f.expect_wake()
+            self.assertLess(f.await_state("sleeping")["memory_mb"], 10)
+
+    def test_with_control_groups(self) -> None:
+        cluster = self.enterContext(Cluster())
+        if not re.search("ok +control groups", check(cluster)):
+            self.skipTest("this user cannot create control groups")
+        self.assert_both_kinds_sleep(cluster)
+
+    def test_without_control_groups(self) -> None:
+        with Cluster(settings="runner { slots = 1 cgroup = none }") as cluster:
+            self.assert_both_kinds_sleep(cluster)
+
+    @unittest.skipIf(os.getuid() != 0, "the other tests already run as an ordinary user")
+    def test_as_an_ordinary_user(self) -> None:
+        with Cluster() as cluster:
+            run_peer_as_nobody(cluster)
+            self.assertRegex(check(cluster), "ok +hibernation")
+            self.assert_both_kinds_sleep(cluster)
+
+    def test_a_development_gateway_on_tmpfs_uses_var_tmp(self) -> None:
+        with tempfile.TemporaryDirectory(dir="/dev/shm") as tmpfs, DevCluster() as cluster:
+            os.chmod(tmpfs, 0o755)
+            cluster.gateway.prefix = ["env", f"TMPDIR={tmpfs}"]
+            self.assert_both_kinds_sleep(cluster)
+            self.assertEqual(Path("/var/tmp"), images(cluster.gateway)[0].readlink().parent)
+
+    def test_an_unsuitable_directory_is_reported_and_instances_freeze(self) -> None:
+        for directory, reason in ("/dev/shm", "tmpfs"), ("/nonexistent", "No such file"):
+            with Cluster(settings=f'functions {{ hibernation-dir = "{directory}" }}') as cluster:
+                self.assertRegex(check(cluster), f"absent +hibernation .*{reason}")
+                f = Function(cluster.start(), "f")
+                f.expect_wake("frozen")
+                f.await_log(reason)
+
+
+require_images()
+unittest.main()
