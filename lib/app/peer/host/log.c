@@ -197,11 +197,8 @@ void host__log_failure(struct host_instance *i, const char *request_id,
 void host__log_output(void *instance, enum jsl_instance_stream stream,
 		      const char *request_id, struct jsl_bytes line)
 {
-	static const Functions__Stream streams[] = {
-		[JSL_INSTANCE_STDOUT] = FUNCTIONS__STREAM__STDOUT,
-		[JSL_INSTANCE_STDERR] = FUNCTIONS__STREAM__STDERR,
-		[JSL_INSTANCE_NOTE] = FUNCTIONS__STREAM__NOTE,
-	};
-
-	log_line(instance, streams[stream], request_id, line);
+	log_line(instance,
+		 stream == JSL_INSTANCE_STDOUT ? FUNCTIONS__STREAM__STDOUT
+					       : FUNCTIONS__STREAM__STDERR,
+		 request_id, line);
 }
