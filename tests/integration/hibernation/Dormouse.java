@@ -95,7 +95,7 @@ public class Dormouse implements HttpHandler {
 
 	/** Uses much address space, but no memory. */
 	private void reserve(int gigabytes) throws IOException {
-		for (int i = 0; i < gigabytes * 8; i++)
-			kept.add(map(128 * MB));
+		for (int i = 0; i < gigabytes * 64; i++)
+			kept.add(map(16 * MB));
 	}
 }

@@ -9,7 +9,7 @@ import time
 import unittest
 
 from fixture import Cluster, paused, read_proc, wait_for, with_descendants
-from sleeping_function import Function, images, processes, require_images
+from sleeping_function import Function, images, require_images
 
 FAILED_WAKES = 'jsl_instance_ends_total{reason="wake_failed"}'
 SECRET = secrets.token_hex(16)
@@ -20,12 +20,17 @@ peer = cluster.peers[0]
 
 
 def jvms() -> list[int]:
-    """The JVM of the function, and its twin while it has one."""
-    return processes(peer, "/java", "jsl-twin")
+    """The JVM of the function, and its twin while it has one.
+
+    A sleeping JVM has no command line to search, because that is part of its memory.
+    """
+    return [pid for pid in with_descendants([peer.process.pid])
+            if "jsl-twin" in read_proc(f"/proc/{pid}/maps")]
 
 
-def await_pager() -> int:
-    return wait_for("a pager", lambda: processes(peer, "jsl-pager"), interval_s=0.001)[0]
+def pagers() -> list[int]:
+    return [pid for pid in with_descendants([peer.process.pid])
+            if read_proc(f"/proc/{pid}/comm") == "jsl-pager\n"]
 
 
 class Faults(unittest.TestCase):
@@ -47,8 +52,8 @@ class Faults(unittest.TestCase):
     def begin_long_save(self) -> int:
         """Returns the pager."""
         self.f.expect_same_instance("/fill?100")
-        self.f.await_state("hibernating")
-        return await_pager()
+        wait_for("the twin", jvms, lambda found: len(found) == 2, interval_s=0.001)
+        return wait_for("the pager", pagers, interval_s=0.001)[-1]
 
     def test_a_damaged_image_is_not_restored(self) -> None:
         content = bytearray(images(peer)[0].read_bytes())
@@ -93,14 +98,14 @@ class Faults(unittest.TestCase):
 
     def test_a_twin_that_drops_nothing_ends_the_instance(self) -> None:
         with paused(self.begin_long_save()):
-            os.kill(jvms()[1], signal.SIGSTOP)
+            os.kill(jvms()[1], signal.SIGKILL)
         self.f.await_end("the instance has failed")
         self.assert_one_start_recovers()
 
     def test_a_child_process_leads_to_a_normal_stop(self) -> None:
         self.f.expect_same_instance("/child")
         self.f.await_end("hook after call 2")
-        self.assertRegex(self.f.log(), "note: .*child process")
+        self.assertRegex(self.f.log(), "cannot hibernate.*child process")
         self.assert_one_start_recovers()
 
     def test_written_pages_of_a_file_mapping_survive(self) -> None:
@@ -108,8 +113,9 @@ class Faults(unittest.TestCase):
         self.f.expect_wake()
 
     def test_excessive_mappings_are_only_frozen(self) -> None:
-        self.f.expect_same_instance("/reserve?4096")
+        self.f.expect_same_instance("/reserve?300")
         self.f.expect_wake("frozen")
+        self.f.await_log("writable mappings")
 
     def test_a_call_may_arrive_at_any_step(self) -> None:
         for delay_ms in range(90, 400, 10):
@@ -127,7 +133,7 @@ class Faults(unittest.TestCase):
         family = with_descendants([peer.process.pid])
         peer.kill()
         wait_for("all processes to end",
-                 lambda: not any(read_proc(f"/proc/{pid}/cmdline") for pid in family))
+                 lambda: not any(read_proc(f"/proc/{pid}/maps") for pid in family))
         cluster.start()
         self.assertEqual("1", self.f.api.retry("GET", "/fn/f/").text)
 

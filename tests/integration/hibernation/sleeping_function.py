@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""Deploys and uses Dormouse.java, and finds its processes and images."""
+"""Deploys and uses Dormouse.java, and finds its images."""
 
 import contextlib
 import platform
 from pathlib import Path
 from typing import Any
 
-from fixture import Client, Cluster, Node, read_proc, same, skip, wait_for, with_descendants
+from fixture import Client, Cluster, Node, same, skip, wait_for
 from fixture.sleep import instances, wait_for_state
 
 SOURCE = Path(__file__).with_name("Dormouse.java").read_text()
@@ -67,15 +67,6 @@ class Function:
 
     def await_log(self, part: str) -> str:
         return wait_for(f"'{part}' in the log of {self.name}", self.log, lambda log: part in log)
-
-
-def processes(node: Node, program: str, argument: str = "") -> list[int]:
-    """The matching descendants of the node, with parents before their children."""
-    def matches(pid: int) -> bool:
-        name, _, arguments = read_proc(f"/proc/{pid}/cmdline").partition("\0")
-        return name.endswith(program) and argument in arguments
-
-    return list(filter(matches, with_descendants([node.process.pid])))
 
 
 def images(node: Node) -> list[Path]:
