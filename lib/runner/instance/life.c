@@ -224,7 +224,8 @@ int jsl_runner__life_wake(struct jsl_instance *i, uint64_t now)
 
 	if (err != 0)
 		return err;
-	i->wake_cpu_us = jsl_box_gauge(&i->gauges->cpu_us);
+	if (i->cpu.activity == JSL_CPU_FROZEN) /* otherwise it has not slept */
+		i->wake_cpu_us = jsl_box_gauge(&i->gauges->cpu_us);
 	jsl_runner__cpu_share_set(&i->cpu, JSL_CPU_ACTIVE);
 	jsl_runner__life_rest(i, now);
 	return 0;
