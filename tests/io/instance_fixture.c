@@ -8,9 +8,14 @@
 #include <check.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/vfs.h>
 
+#include <linux/magic.h>
+
+#include "../lib/skip.h"
 #include "base/util.h"
 #include "instance_fixture.h"
+#include "runner/box/box_proto.h"
 
 static void on_ready(void *arg)
 {
@@ -206,6 +211,16 @@ void wait_log(struct instance *t, const char *text)
 	while (strstr(t->log, text) == NULL && !t->ended)
 		turn(t->f);
 	expect_part(t->log, text);
+}
+
+bool can_store_images(void)
+{
+	struct statfs fs;
+
+	if (JSL_HAS_TWIN && statfs(".", &fs) == 0 && fs.f_type != TMPFS_MAGIC)
+		return true;
+	skip_test("images need jsl-twin.so and a disk");
+	return false;
 }
 
 void begin_sleep(struct instance *t, uint64_t max_image_bytes)

@@ -76,6 +76,9 @@ void wait_ready(struct instance *t);
 void wait_end(struct instance *t);
 void wait_log(struct instance *t, const char *text);
 
+/** Returns false after a skip if the working directory cannot hold images. */
+bool can_store_images(void);
+
 /** These need t->opts.hibernate. Only the first does not wait for its callback. */
 void begin_sleep(struct instance *t, uint64_t max_image_bytes);
 void fall_asleep(struct instance *t, uint64_t max_image_bytes);
