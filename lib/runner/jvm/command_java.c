@@ -28,6 +28,25 @@ static void add_agent(struct jsl_runner__command *c, const struct jsl_runner__ho
 		jsl_runner__arg(c, "junit");
 }
 
+static bool has_own_collector(const struct jsl_runner__profile *p)
+{
+	return p->application && p->launch->has_collector;
+}
+
+/**
+ * Let the collection before a sleep shrink the heap, which never falls below its initial
+ * size. Lower free ratios would shrink it further, but slow down the calls after a wake.
+ */
+static void add_shrinking(struct jsl_runner__command *c,
+			  const struct jsl_runner__profile *p)
+{
+	jsl_runner__args(
+		c, (const char *const[]){"-Xms16m", "-XX:-ShrinkHeapInSteps", NULL});
+	/* With NewRatio=15, the young generation is too small to shrink as well. */
+	if (!has_own_collector(p) && p->memory_mb < G1_MB_MIN)
+		jsl_runner__arg(c, "-XX:NewSize=%uk", p->memory_mb * 1024 / 16);
+}
+
 static void add_run(struct jsl_runner__command *c, const struct jsl_runner__profile *p)
 {
 	/*
@@ -46,8 +65,10 @@ static void add_run(struct jsl_runner__command *c, const struct jsl_runner__prof
 	jsl_runner__args(c, (const char *const[]){"-Duser.language=en",
 						  "-Duser.country=US", NULL});
 	jsl_runner__args(c, jsl_runner__rules(p->application)->jit);
-	if (!p->application || !p->launch->has_collector)
+	if (!has_own_collector(p))
 		jsl_runner__args(c, p->memory_mb >= G1_MB_MIN ? g1 : serial);
+	if (p->hibernates)
+		add_shrinking(c, p);
 	if (p->stack_mb > 1)
 		jsl_runner__arg(c, "-Xss%um", p->stack_mb);
 }
