@@ -210,6 +210,7 @@ void box_instance_freeze(struct box_instance *in, const struct box_opts *o, pid_
 void box_instance_thaw(struct box_instance *in, const struct box_opts *o, pid_t java);
 void box_instance_gauge_memory(struct box_instance *in, const struct box_opts *o,
 			       pid_t java);
+void box_instance_gauge_cpu(struct box_instance *in, const struct box_look *look);
 
 /** Update the gauges. Returns the limit that the instance has reached, if any. */
 enum jsl_box_hit box_instance_look(struct box_instance *in, const struct box_opts *o,
@@ -253,7 +254,7 @@ struct box_sleep {
 	enum box_phase phase;
 	bool java_is_stopped; /* all of its threads */
 	bool must_stay_stopped;
-	enum jsl_box_hit hit;
+	enum jsl_box_hit hit; /* for which the caller must kill java */
 	uint64_t deadline_us; /* of STOPPING or DROPPING */
 	uint64_t cpu_base_us; /* at the first look of a drop; 0: before that look */
 	uint64_t cpu_allowed_us;
@@ -271,8 +272,8 @@ void box_sleep_notice(struct box_sleep *s, pid_t child, int status);
 /** This replaces box_instance_look() during a drop. */
 enum jsl_box_hit box_sleep_look(struct box_sleep *s, const struct box_look *look);
 
-/** Continue after all reports of waitpid(). Returns why java must be killed, if so. */
-enum jsl_box_hit box_sleep_step(struct box_sleep *s, uint64_t now_us);
+/** Continue after all reports of waitpid(). */
+void box_sleep_step(struct box_sleep *s, uint64_t now_us);
 
 /**
  * Open the files that the file @names lists, below the working directory. No process of

@@ -90,6 +90,12 @@ void box_instance_gauge_memory(struct box_instance *in, const struct box_opts *o
 		jsl_box_gauge_set(&in->gauges->peak_bytes, bytes);
 }
 
+void box_instance_gauge_cpu(struct box_instance *in, const struct box_look *look)
+{
+	if (look->cpu_us > jsl_box_gauge(&in->gauges->cpu_us))
+		jsl_box_gauge_set(&in->gauges->cpu_us, look->cpu_us);
+}
+
 /** Returns false if the box has used more CPU time than a frozen one can. */
 static bool stays_frozen(struct box_instance *in, const struct box_opts *o, pid_t java,
 			 uint64_t cpu_us)
@@ -135,8 +141,7 @@ enum jsl_box_hit box_instance_look(struct box_instance *in, const struct box_opt
 				   pid_t java, const struct box_look *look)
 {
 	box_instance_gauge_memory(in, o, java);
-	if (look->cpu_us > jsl_box_gauge(&in->gauges->cpu_us))
-		jsl_box_gauge_set(&in->gauges->cpu_us, look->cpu_us);
+	box_instance_gauge_cpu(in, look);
 	renew_cpu_time(in, look);
 	if (in->frozen_look_ms == 0)
 		return has_cpu_left(in, look) ? JSL_BOX_HIT_NONE : JSL_BOX_HIT_CPU;

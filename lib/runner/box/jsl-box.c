@@ -265,15 +265,13 @@ static bool reap(struct box *b, int flags)
 static void follow_children(struct box *b)
 {
 	int flags = WNOHANG | (b->sleep.phase != BOX_AWAKE ? WUNTRACED | WCONTINUED : 0);
-	enum jsl_box_hit hit;
 
 	while (reap(b, flags))
 		;
-	if (b->java_dead || b->used.hit != JSL_BOX_HIT_NONE)
-		return;
-	hit = box_sleep_step(&b->sleep, clock_us(CLOCK_BOOTTIME));
-	if (hit != JSL_BOX_HIT_NONE)
-		kill_for(b, hit);
+	if (!b->java_dead && b->used.hit == JSL_BOX_HIT_NONE)
+		box_sleep_step(&b->sleep, clock_us(CLOCK_BOOTTIME));
+	if (b->sleep.hit != JSL_BOX_HIT_NONE)
+		kill_for(b, b->sleep.hit);
 }
 
 static void obey_hibernation(struct box *b, uint32_t type, int fd)

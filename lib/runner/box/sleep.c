@@ -4,8 +4,8 @@
  * blocks, so the limits and KILL remain in effect.
  *
  * The kernel tells a parent when all threads of its child have stopped, and when the
- * child continues. A second stop replaces the report of the continuation. So any report
- * about a suspended java means that it has run, perhaps without its pages.
+ * child continues. A second stop or a crash replaces the report of the continuation. So
+ * any report about a suspended java, except SIGKILL, means that it has run.
  */
 
 #include "config.h"
@@ -19,7 +19,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* The CPU time of a drop. An honest twin needs about a tenth of the second part. */
+/* The CPU time of a drop. It includes the checks of jsl-box. */
 enum { DROP_CPU_US = 500000, DROP_CPU_US_PER_MB = 1000 };
 
 static void respond(struct box_sleep *s, struct jsl_box_message m)
@@ -159,33 +159,34 @@ void box_sleep_resume(struct box_sleep *s)
 
 void box_sleep_notice(struct box_sleep *s, pid_t child, int status)
 {
-	if (WIFEXITED(status) || WIFSIGNALED(status)) {
-		if (child == s->twin)
-			s->twin = 0;
-	} else if (child == s->java) {
-		s->java_is_stopped = WIFSTOPPED(status);
-		if (s->must_stay_stopped)
-			fail(s, JSL_BOX_HIT_CONTINUED);
-	}
+	bool is_killed = WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL;
+
+	if (child == s->twin && (WIFEXITED(status) || WIFSIGNALED(status)))
+		s->twin = 0;
+	if (child != s->java)
+		return;
+	s->java_is_stopped = WIFSTOPPED(status);
+	if (s->must_stay_stopped && !is_killed)
+		fail(s, JSL_BOX_HIT_CONTINUED);
 }
 
 enum jsl_box_hit box_sleep_look(struct box_sleep *s, const struct box_look *look)
 {
+	box_instance_gauge_cpu(s->instance, look);
 	if (s->cpu_base_us == 0)
 		s->cpu_base_us = look->cpu_us;
 	return look->cpu_us > s->cpu_base_us + s->cpu_allowed_us ? JSL_BOX_HIT_TWIN
 								 : JSL_BOX_HIT_NONE;
 }
 
-enum jsl_box_hit box_sleep_step(struct box_sleep *s, uint64_t now_us)
+void box_sleep_step(struct box_sleep *s, uint64_t now_us)
 {
 	if (s->hit != JSL_BOX_HIT_NONE)
-		return s->hit;
+		return;
 	if (s->phase == BOX_STOPPING)
 		step_stopping(s, now_us);
 	else if (s->phase == BOX_RESUMING)
 		finish_resuming(s);
 	else if (s->phase == BOX_DROPPING && !step_dropping(s, now_us))
 		fail(s, JSL_BOX_HIT_TWIN);
-	return s->hit;
 }
