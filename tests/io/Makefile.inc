@@ -199,6 +199,14 @@ io_tests += %D%/test_runner_live %D%/test_runner_spec
 %C%_test_runner_collect_SOURCES = %D%/test_runner_collect.c $(runner_processes)
 %C%_test_runner_data_SOURCES = %D%/test_runner_data.c $(runner_processes)
 %C%_test_runner_spec_SOURCES = %D%/test_runner_spec.c $(runner_processes)
+io_long += %D%/test_runner_twin
+%C%_test_runner_twin_SOURCES = %D%/test_runner_twin.c $(instance_fixture)
+# JVMs load it in place of jsl-twin.so. The twin's stack is too small for lazy binding.
+check_PROGRAMS += %D%/bad_twin.so
+%C%_bad_twin_so_SOURCES = %D%/bad_twin.c $(lib_runner_jsl_twin_so_SOURCES)
+%C%_bad_twin_so_CFLAGS = $(lib_runner_jsl_twin_so_CFLAGS)
+%C%_bad_twin_so_LDADD =
+%C%_bad_twin_so_LINK = $(lib_runner_jsl_twin_so_LINK) -Wl,--wrap=clone,-z,now
 # Stored files from the application.
 io_tests += %D%/test_runner_files
 %C%_test_runner_files_SOURCES = %D%/test_runner_files.c $(runner_fixture)

@@ -74,6 +74,15 @@ START_TEST(a_long_freeze_takes_no_cpu_time_from_the_next_call)
 }
 END_TEST
 
+START_TEST(w24_a_wake_renews_the_cpu_time_once)
+{
+	ck_assert_int_eq(compute(10, 100), JSL_BOX_HIT_NONE);
+	instance.has_woken = true;
+	ck_assert_int_eq(compute(10, 100), JSL_BOX_HIT_NONE);
+	ck_assert_int_eq(compute(1, 100), JSL_BOX_HIT_CPU);
+}
+END_TEST
+
 SUITE_MAIN("box_instance", an_idle_instance_gets_its_cpu_time_each_minute,
-	   a_long_call_gets_its_cpu_time_only_once,
+	   a_long_call_gets_its_cpu_time_only_once, w24_a_wake_renews_the_cpu_time_once,
 	   a_long_freeze_takes_no_cpu_time_from_the_next_call)

@@ -117,6 +117,10 @@ public class Scripted extends Thread {
 			answer("wait");
 			System.out.println("read " + in.read());
 			return false;
+		case "/unsteady": /* only the second request of the server fails */
+			if (count != 2)
+				answer("healthy");
+			return false;
 		case "/early":
 			answer("early");
 			return false;

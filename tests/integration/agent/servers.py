@@ -61,9 +61,10 @@ class Server(Instance):
     """An instance of Scripted."""
     HEAP = '-Xmx256m'  # for the copies of large bodies in both the agent and the server
 
-    def __init__(self, classes: str, how: str = '', concurrency: int = 1) -> None:
+    def __init__(self, classes: str, how: str = '', concurrency: int = 1,
+                 more: tuple[f.Field, ...] = ()) -> None:
         super().__init__(classes, concurrency, None, more=(
-            (f.PORT, f.u32(0)), (f.MAIN, b'Scripted'), (f.ARG, how.encode()),
+            (f.PORT, f.u32(0)), (f.MAIN, b'Scripted'), (f.ARG, how.encode()), *more,
             (f.WALL_MS, f.u32(600_000)), (f.FUNCTION_NAME, b'shop'), (f.FUNCTION_VERSION, b'7')))
         self.port = self.await_frame(f.AWAITS).number(f.PORT)
 
@@ -134,6 +135,20 @@ def check_idle_connections_end(java: Server) -> None:
          java.log[0][2] if java.log else java.await_frame(f.LOG).text(f.TEXT))
 
 
+def check_no_connection_spans_a_sleep(java: Server) -> None:
+    before = int(java.body('/connection'))
+    java.send(f.encode(f.PREPARE, [(f.ID, f.u32(7))]))
+    same('the response to PREPARE', 7, java.await_frame(f.PREPARED).number(f.ID))
+    same('the next connection', before + 1, int(java.body('/connection')))
+
+
+def check_a_sleep_fails_no_health_check(classes: str) -> None:
+    with Server(classes, more=((f.PROBE_TARGET, b'/unsteady'),)) as java:
+        java.send(f.encode(f.PREPARE, [(f.ID, f.u32(1))]))
+        java.await_frame(f.PREPARED)
+        same('the first health check', 200, java.await_frame(f.PROBED).number(f.PROBE))
+
+
 def check_ends(classes: str) -> None:
     with Server(classes) as java:
         java.body('/deaf')
@@ -166,6 +181,8 @@ def main() -> None:
             check_redirects(java)
             check_each_call_runs_once(java)
             check_idle_connections_end(java)
+            check_no_connection_spans_a_sleep(java)
+        check_a_sleep_fails_no_health_check(classes)
         check_ends(classes)
     print(f'servers: all right with {f.HOME}')
 
