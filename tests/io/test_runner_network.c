@@ -299,9 +299,47 @@ START_TEST(the_listeners_end_with_their_jvm)
 }
 END_TEST
 
+/* The first call floods a port. The second waits until that fails, and asks a port. */
+/* clang-format off */
+static const char flooder[] = HANDLER_WITH(
+	"Thread flood;",
+	"int port = Integer.parseInt(x.getRequestURI().getQuery());"
+	"if (flood == null) {"
+	"  var out = new java.net.Socket(\"localhost\", port).getOutputStream();"
+	"  flood = new Thread(() -> {"
+	"    try { for (;;) out.write(new byte[65536]); } catch (IOException e) {} });"
+	"  flood.start();"
+	"} else { flood.join();" ASK "answer = greeting; }");
+/* clang-format on */
+
+START_TEST(w23_a_sleep_resets_even_a_stalled_connection)
+{
+	struct instance t = {.opts.hibernate = 1};
+	struct jsl_runner_stats stats;
+	char target[32];
+	struct world w;
+
+	if (!world_init(&w, JSL_ISOLATION_SANDBOX))
+		return;
+	ck_assert_int_eq(listen(w.down.fd, 1), 0); /* and it never reads */
+	instance_start(&t, &w.f, flooder);
+	snprintf(target, sizeof(target), "/?%d", w.down.port);
+	expect_body(&t, target, "fine");
+	fall_asleep(&t, 0);
+	jsl_runner_stats(w.f.runner, &stats);
+	ck_assert_uint_eq(stats.relay_connected, 1);
+	ck_assert_uint_eq(stats.relay_open, 0);
+	wake(&t);
+	snprintf(target, sizeof(target), "/?%d", w.a.port);
+	expect_body(&t, target, "a");
+	jsl_instance_free(t.i);
+	world_deinit(&w);
+}
+END_TEST
+
 SUITE_MAIN("runner network", w12_a_job_reaches_only_its_own_destinations,
 	   each_host_has_an_address_and_java_holds_no_listener,
 	   the_jdk_has_its_trust_store, w12_the_runner_checks_its_own_list,
 	   without_a_sandbox_a_job_has_the_network_of_the_host,
 	   w7_an_instance_with_destinations_is_not_frozen,
-	   the_listeners_end_with_their_jvm)
+	   the_listeners_end_with_their_jvm, w23_a_sleep_resets_even_a_stalled_connection)
