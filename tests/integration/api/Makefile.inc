@@ -69,3 +69,6 @@ EXTRA_DIST += %D%/api_client.py %D%/openapi_valid.sh %D%/routes.py \
 	%D%/browsers.sh %D%/piston %D%/piston_clients.mjs %D%/piston_clients.sh \
 	%D%/health.sh %D%/validator %D%/recorded_requests.py %D%/recorder.py \
 	%D%/same_answers.py %D%/generated %D%/generated_client.sh
+# W26: the routing of calls to sleeping instances.
+long_tests += %D%/wake_mixed.py %D%/wake_routing.py
+EXTRA_DIST += %D%/sleeping_counter.py %D%/wake_mixed.py %D%/wake_routing.py
