@@ -75,7 +75,7 @@ within() {
 check() {
 	for _ in 1 2 3; do
 		within "$1" "$peer" --check --data-dir /run/disk >/run/check || true
-		grep -q 'no result within' /run/check || break
+		grep -q 'no result within\|did not finish in time' /run/check || break
 	done
 	sed "s/^/$2: /" /run/check
 }

@@ -56,8 +56,7 @@ public class Dormouse implements HttpHandler {
 	private void act(String path, String query) throws IOException {
 		switch (path) {
 		case "/fill" -> fill(Integer.parseInt(query));
-		case "/scatter" -> scatter(map(Integer.parseInt(query) * MB));
-		case "/reserve" -> reserve(Integer.parseInt(query));
+		case "/map" -> map(Integer.parseInt(query));
 		case "/connect" -> kept.add(new Socket("localhost", Integer.parseInt(query)));
 		case "/child" -> kept.add(startChild());
 		default -> { }
@@ -80,22 +79,11 @@ public class Dormouse implements HttpHandler {
 		buffers.add(ByteBuffer.wrap(bytes).put(MB / 2, secret));
 	}
 
-	private static ByteBuffer map(int bytes) throws IOException {
-		try (var file = new RandomAccessFile("/tmp/mapped-" + bytes, "rw")) {
-			return file.getChannel().map(MapMode.PRIVATE, 0, bytes);
+	/** Private mappings of a file, in each of which one page differs from the file. */
+	private void map(int count) throws IOException {
+		try (var file = new RandomAccessFile("/tmp/mapped", "rw").getChannel()) {
+			for (int i = 0; i < count; i++)
+				buffers.add(file.map(MapMode.PRIVATE, 0, 2 * PAGE).putInt(PAGE, i));
 		}
-	}
-
-	/** Makes every second page differ from the mapped file. */
-	private void scatter(ByteBuffer mapping) {
-		for (int at = 0; at < mapping.capacity(); at += 2 * PAGE)
-			mapping.putInt(at, at + 1);
-		buffers.add(mapping);
-	}
-
-	/** Uses much address space, but no memory. */
-	private void reserve(int gigabytes) throws IOException {
-		for (int i = 0; i < gigabytes * 64; i++)
-			kept.add(map(16 * MB));
 	}
 }

@@ -30,6 +30,8 @@ class Sleep(unittest.TestCase):
         self.assertLess(metrics["jsl_instance_memory_bytes"], 10 << 20)
         self.assertEqual(instance["image_bytes"], metrics["jsl_instance_image_bytes"])
         self.assertEqual(1, metrics['jsl_instances{state="sleeping"}'])
+        counts = api.ok("GET", "/functions/shop").json["counts"]
+        self.assertEqual((0, 1), (counts["instances"], counts["sleeping"]))
         self.f.await_log("note: the instance is sleeping")
 
     def test_a_wake_is_reported_and_is_no_cold_start(self) -> None:

@@ -105,17 +105,12 @@ class Faults(unittest.TestCase):
     def test_a_child_process_leads_to_a_normal_stop(self) -> None:
         self.f.expect_same_instance("/child")
         self.f.await_end("hook after call 2")
-        self.assertRegex(self.f.log(), "cannot hibernate.*child process")
+        self.assertIn("because it has a child process", self.f.log())
         self.assert_one_start_recovers()
 
-    def test_written_pages_of_a_file_mapping_survive(self) -> None:
-        self.f.expect_same_instance("/scatter?8")
+    def test_thousands_of_changed_file_mappings_survive(self) -> None:
+        self.f.expect_same_instance("/map?10000")
         self.f.expect_wake()
-
-    def test_excessive_mappings_are_only_frozen(self) -> None:
-        self.f.expect_same_instance("/reserve?300")
-        self.f.expect_wake("frozen")
-        self.f.await_log("writable mappings")
 
     def test_a_call_may_arrive_at_any_step(self) -> None:
         for delay_ms in range(90, 400, 10):

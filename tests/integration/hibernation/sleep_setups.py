@@ -64,6 +64,24 @@ class Setups(unittest.TestCase):
             self.assertRegex(check(cluster), "ok +hibernation")
             self.assert_both_kinds_sleep(cluster)
 
+    def delegate(self, controller: str) -> list[str]:
+        """Gives nobody a new control group, and returns a command prefix that enters it."""
+        own = re.search(f":{controller}:(.*)", Path("/proc/self/cgroup").read_text())
+        parent = f"/sys/fs/cgroup/{controller}{own[1]}" if own else ""
+        if os.getuid() != 0 or not os.access(parent, os.W_OK):
+            self.skipTest("this needs root and control groups of version 1")
+        group = tempfile.mkdtemp(prefix="jsl-test.", dir=parent)
+        self.addCleanup(subprocess.call, ["find", group, "-type", "d", "-delete"])
+        shutil.chown(group, "nobody")
+        return ["sh", "-c", 'echo $$ >"$0/tasks" && exec "$@"', group]
+
+    def test_as_an_ordinary_user_with_control_groups(self) -> None:
+        enter_groups = self.delegate("memory") + self.delegate("pids")
+        with Cluster(settings="runner { slots = 1 cgroup = required }") as cluster:
+            run_peer_as_nobody(cluster)
+            cluster.peers[0].prefix[:0] = enter_groups
+            self.assert_both_kinds_sleep(cluster)
+
     def test_a_development_gateway_on_tmpfs_uses_var_tmp(self) -> None:
         with tempfile.TemporaryDirectory(dir="/dev/shm") as tmpfs, DevCluster() as cluster:
             os.chmod(tmpfs, 0o755)
@@ -72,7 +90,7 @@ class Setups(unittest.TestCase):
             self.assertEqual(Path("/var/tmp"), images(cluster.gateway)[0].readlink().parent)
 
     def test_an_unsuitable_directory_is_reported_and_instances_freeze(self) -> None:
-        for directory, reason in ("/dev/shm", "tmpfs"), ("/nonexistent", "No such file"):
+        for directory, reason in ("/dev/shm", "tmpfs"), (BUILD / "missing", "No such file"):
             with Cluster(settings=f'functions {{ hibernation-dir = "{directory}" }}') as cluster:
                 self.assertRegex(check(cluster), f"absent +hibernation .*{reason}")
                 f = Function(cluster.start(), "f")
