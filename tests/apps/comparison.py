@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""Rows that run one scenario twice, with plain java and on jsl, and compare all responses.
+"""Rows that run a scenario with plain java, on jsl and with hibernation, and compare all responses.
 
-The assertions of a scenario hold on both sides, so a row cannot pass because both fail alike.
+The assertions of a scenario hold on all sides, so a row cannot pass because all fail alike.
 """
 
 import difflib
@@ -11,11 +11,12 @@ import shutil
 import signal
 import socket
 from contextlib import ExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Callable
 
 from fixture import Client, Response, expect, same, wait_for
+from fixture.sleep import wait_for_state
 from harness import Row, Run
 
 # The gateway manages the connection, and adds headers about the call.
@@ -26,6 +27,7 @@ VARYING = [r"(?<=^etag: ).*", r"\w{3}, \d+ \w{3} \d{4} [\d:]+ GMT", r"(?i:jsessi
            r"\d{4}-\d\d-\d\dT[\d:.]+", r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"]
 # The log shows these notes of the runner as lines of stderr.
 WARNING = "the sandbox denied |the function reached the limit |a native library could not "
+SLEEP_NOTE = "the instance is sleeping|the instance has woken"
 LONGEST_SHOWN_BODY = 10_000
 
 
@@ -62,8 +64,13 @@ class Side(ExitStack):
     def log(self) -> str:
         raise NotImplementedError
 
+    def wait_for(self, what: str, probe: Callable[[], object]) -> None:
+        """Waits for work that the application does in the background."""
+        wait_for(what, probe)
+
     def wait_for_log(self, pattern: str) -> None:
-        wait_for(f"'{pattern}' in the log of {self.name}", lambda: re.search(pattern, self.log()))
+        self.wait_for(f"'{pattern}' in the log of {self.name}",
+                      lambda: re.search(pattern, self.log()))
 
     def request(self, status: int, method: str, path: str, body: object = None, /,
                 **headers: str) -> Response:
@@ -117,11 +124,49 @@ class Jsl(Side):
     def log(self) -> str:
         return self.run.log(self.commands.function)
 
+    def events(self) -> list[dict[str, str]]:
+        return [line for line in self.run.log_lines(self.commands.function)
+                if line["kind"] not in ("stdout", "stderr") or re.match(WARNING, line["text"])]
+
     def check_events(self) -> None:
         """One instance has served all requests, and jsl had nothing to warn its owner about."""
-        events = [line for line in self.run.log_lines(self.commands.function)
-                  if line["kind"] not in ("stdout", "stderr") or re.match(WARNING, line["text"])]
+        events = self.events()
         same(f"the events {events}", ["start"], [event["kind"] for event in events])
+
+
+class Hibernating(Jsl):
+    """The application is sleeping before each request."""
+
+    name = "hibernating"
+
+    def __init__(self, run: Run, commands: Commands) -> None:
+        deploy = commands.deploy.replace(" --min-instances 1", "") + " --hibernate --idle-ms 600"
+        super().__init__(run, replace(commands, deploy=deploy))
+
+    def start(self, **environment: str) -> None:
+        self.run.delete_functions()
+        super().start(**environment)
+        self.wait_until_asleep()
+
+    def wait_until_asleep(self) -> None:
+        wait_for_state(self.run.cluster, self.commands.function, "sleeping")
+
+    def wait_for(self, what: str, probe: Callable[[], object]) -> None:
+        def probe_while_awake() -> object:
+            self.client.send("GET", "/actuator/health")  # any response will do
+            return probe()
+
+        wait_for(what, probe_while_awake, interval_s=0.2)
+
+    def request(self, status: int, method: str, path: str, body: object = None, /,
+                **headers: str) -> Response:
+        self.wait_until_asleep()
+        response = super().request(status, method, path, body, **headers)
+        expect("JSL-Woken" in response.headers, f"{method} {path} has not woken the instance")
+        return response
+
+    def events(self) -> list[dict[str, str]]:
+        return [line for line in super().events() if not re.match(SLEEP_NOTE, line["text"])]
 
 
 def describe(response: Response) -> list[str]:
@@ -138,12 +183,13 @@ def compared(name: str, project: Path, scenario: Callable[[Side], None], command
         run.shell(commands.prepare)
         with PlainJava(run, commands) as java:
             scenario(java)
-        with Jsl(run, commands) as jsl:
-            scenario(jsl)
-            differences = "\n".join(difflib.unified_diff(java.transcript, jsl.transcript,
-                                                         java.name, jsl.name, n=0, lineterm=""))
-            expect(not differences, f"the responses differ:\n{differences}")
-            jsl.check_events()
+        for kind in [Jsl] if run.sleep_s is None else [Jsl, Hibernating]:
+            with kind(run, commands) as jsl:
+                scenario(jsl)
+                differences = "\n".join(difflib.unified_diff(java.transcript, jsl.transcript,
+                                                             java.name, jsl.name, n=0, lineterm=""))
+                expect(not differences, f"the responses differ:\n{differences}")
+                jsl.check_events()
 
     return Row(name, project, check, network=re.findall(r"--network (\S+)", commands.deploy),
                native="--native" in commands.deploy, quick=quick,

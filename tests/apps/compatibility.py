@@ -20,9 +20,10 @@ import maven
 import npm
 import server_rows
 import stream_rows
-from fixture import SOURCE, Cluster, expect, skip
+from fixture import SOURCE, Cluster, expect
+from fixture.jdks import choose_jdks, java_version, prefix_for
 from fixture.proxies import isolate_network
-from harness import DOMAIN, Row, Run, java_version
+from harness import DOMAIN, Row, Run
 
 ROWS: list[Row] = [
     *server_rows.ROWS,
@@ -37,7 +38,10 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("rows", nargs="*", metavar="ROW", default=names,
                         help=f"by default all: {', '.join(names)}")
-    parser.add_argument("--quick", action="store_true", help="only the rows that CI runs")
+    parser.add_argument("--quick", action="store_true",
+                        help="only the rows that CI runs, and without hibernation")
+    parser.add_argument("--sleep", type=int, default=0, metavar="SECONDS",
+                        help="how long spring-mvc hibernates after its login")
     parser.add_argument("--jdk", choices=["default", "newest"], help="by default both")
     arguments = parser.parse_args()
     for name in arguments.rows:
@@ -56,25 +60,12 @@ def undocumented_rows() -> list[Row]:
             lines(row.documented) not in lines((SOURCE / row.guide).read_text(encoding="utf-8"))]
 
 
-def choose_jdks(choice: str | None) -> list[Path]:
-    compilers = [Path(shutil.which("javac") or skip("no JDK is installed")),
-                 *Path("/usr/lib/jvm").glob("*/bin/javac")]
-    homes = [javac.resolve().parents[1] for javac in compilers]
-    default, newest = homes[0], max(homes, key=java_version)
-    if choice:
-        return [default if choice == "default" else newest]
-    if newest == default:
-        print("SKIPPED: no JDK is newer than the default")
-        return [default]
-    return [default, newest]
-
-
 def start_cluster(rows: list[Row], jdk: Path) -> Cluster:
     """All limits have their defaults. Cookies need a host name for each function."""
     network = ", ".join(sorted({f'"{entry}"' for row in rows for entry in row.network}))
     native = "allow-native = yes" if any(row.native for row in rows) else ""
     cluster = Cluster(settings=f"runner {{ }} functions {{ network = {{{network}}} {native} }}")
-    cluster.peers[0].prefix = ["env", f"PATH={jdk}/bin:{os.environ['PATH']}"]
+    cluster.peers[0].prefix = prefix_for(jdk)
     cluster.gateway.settings = f'functions-domain = "{DOMAIN}"'
     return cluster.start()
 
@@ -97,6 +88,7 @@ def main() -> None:
             if row.name in arguments.rows and (row.quick or not arguments.quick)]
     expect(rows, "no row is selected")
     jdks = choose_jdks(arguments.jdk)
+    sleep_s = None if arguments.quick else arguments.sleep
     os.umask(0o022)  # under root, a database runs as another user
     built = {row.name: maven.package(row.project) for row in rows}
     for tool in {tool for row in rows for tool in row.tools}:
@@ -111,7 +103,7 @@ def main() -> None:
             cluster = clusters.enter_context(start_cluster(rows, jdk))
             for row in rows:
                 title, began = f"{row.name} on JDK {java_version(jdk)}", time.monotonic()
-                passed = passes(Run(row, built[row.name], jdk, cluster))
+                passed = passes(Run(row, built[row.name], jdk, cluster, sleep_s))
                 seconds = time.monotonic() - began
                 print(f"{'PASS' if passed else 'FAIL'}: {title} ({seconds:.0f} s)", flush=True)
                 if not passed:

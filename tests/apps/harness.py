@@ -2,7 +2,6 @@
 """What a row of the compatibility suite declares, and what it gets to run with."""
 
 import os
-import re
 import shutil
 import subprocess
 from contextlib import ExitStack
@@ -15,10 +14,6 @@ from fixture import BIN, SOURCE, Client, Cluster, Process, expect
 APPS = SOURCE / "tests/apps"
 DOMAIN = "fn.localhost"
 COMMAND_TIMEOUT_S = 600
-
-
-def java_version(jdk: Path) -> int:
-    return int(re.findall(r'^JAVA_VERSION="(\d+)', (jdk / "release").read_text(), re.M)[0])
 
 
 @dataclass(frozen=True)
@@ -41,9 +36,11 @@ class Run(ExitStack):
     Rows run one at a time in a private network, so they can use any fixed port below 10000.
     """
 
-    def __init__(self, row: Row, built: Path, jdk: Path, cluster: Cluster) -> None:
+    def __init__(self, row: Row, built: Path, jdk: Path, cluster: Cluster,
+                 sleep_s: int | None = None) -> None:
         super().__init__()
         self.row, self.jdk, self.cluster = row, jdk, cluster
+        self.sleep_s = sleep_s  # the length of a long sleep; None: servers do not hibernate
         self.api = cluster.gateway.client
         self.directory = cluster.dir / row.name  # for temporary files
         self.project = self.directory / "project"  # a private copy, including target/
@@ -53,7 +50,7 @@ class Run(ExitStack):
         self.environment = {
             "PATH": f"{jdk}/bin:{BIN}:{os.defpath}", "JAVA_HOME": str(jdk), "LC_ALL": "C.UTF-8",
             "TZ": "UTC", "HOME": str(self.directory), "JSL_GATEWAY": self.api.url()}
-        self.callback(self._delete_functions)
+        self.callback(self.delete_functions)
 
     def shell(self, commands: str) -> str:
         """Runs commands such as jsl-client in the project, and returns their standard output."""
@@ -95,6 +92,6 @@ class Run(ExitStack):
     def _functions(self) -> list[str]:
         return [item["name"] for item in self.api.expect(200, "GET", "/functions")["functions"]]
 
-    def _delete_functions(self) -> None:
+    def delete_functions(self) -> None:
         for name in self._functions():
             self.api.ok("DELETE", f"/functions/{name}")

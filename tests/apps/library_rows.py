@@ -4,7 +4,7 @@
 from functools import partial
 
 from comparison import Commands, Side, compared
-from fixture import expect, same, wait_for
+from fixture import expect, same
 from harness import APPS
 from mock_server import MockHandler, MockServer
 
@@ -54,8 +54,9 @@ def opentelemetry(side: Side) -> None:
     side.request(200, "GET", "/hello?name=Ann", traceparent=f"00-{TRACE_ID}-{PARENT_SPAN_ID}-01")
     # Protocol buffers contain strings and ids verbatim.
     for part in b"greeter", b"GET /hello", bytes.fromhex(TRACE_ID), bytes.fromhex(PARENT_SPAN_ID):
-        wait_for(f"a span with {part!r}", lambda: part in received.get("/v1/traces", b""))
-    wait_for("Spring's log at the collector", lambda: b"Started" in received.get("/v1/logs", b""))
+        side.wait_for(f"a span with {part!r}", lambda: part in received.get("/v1/traces", b""))
+    side.wait_for("Spring's log at the collector",
+                  lambda: b"Started" in received.get("/v1/logs", b""))
 
 
 PROJECT = APPS / "libraries"

@@ -3,13 +3,17 @@
 
 import socketserver
 import threading
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 
 class MockHandler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+
+    def handle(self) -> None:
+        with suppress(ConnectionResetError):  # by a function that hibernates
+            super().handle()
 
     def read_body(self) -> bytes:
         return self.rfile.read(int(self.headers["Content-Length"]))

@@ -6,11 +6,13 @@ import re
 import shutil
 import signal
 import subprocess
+import time
 import urllib.parse
 
-from comparison import Commands, Side, compared
+from comparison import Commands, Hibernating, Side, compared
 from fixture import SOURCE, expect, same, wait_for
-from harness import APPS, java_version
+from fixture.jdks import java_version
+from harness import APPS
 from stream_rows import default_streams
 
 # Large enough for the frameworks to store it in a file, and within their default limits.
@@ -51,6 +53,14 @@ def start_postgresql(side: Side) -> None:
     wait_for("PostgreSQL", lambda: query("SELECT 1"), interval_s=0.5)
 
 
+def sleep_without_connections(side: Hibernating) -> None:
+    sessions = "SELECT count(*) FROM pg_stat_activity WHERE application_name LIKE '%JDBC%'"
+    side.wait_for("a connection to PostgreSQL", lambda: int(query(sessions)))
+    side.wait_until_asleep()
+    wait_for("PostgreSQL to end the sessions", lambda: query(sessions) == "0\n")
+    time.sleep(side.run.sleep_s or 0)
+
+
 def spring_mvc(side: Side) -> None:
     csrf_token = r'name="_csrf"[^>]* value="([^"]+)"'
 
@@ -67,6 +77,8 @@ def spring_mvc(side: Side) -> None:
     side.request(302, "GET", "/", Accept="text/html")
     submit(302, "/login", "/login", username="user", password="wrong")
     submit(302, "/login", "/login", username="user", password=PASSWORD)
+    if isinstance(side, Hibernating):
+        sleep_without_connections(side)
     submit(302, "/", "/notes", text="<b>a note</b>")
     submit(400, "/", "/notes", text=" ")
     same("the table in PostgreSQL", "user|<b>a note</b>\n", query("SELECT author, text FROM note"))
