@@ -6,6 +6,7 @@ from pathlib import Path
 
 import lab
 from fixture import BIN, Client, read_proc, wait_for, with_descendants
+from fixture.jdks import prefix_for
 
 HANDLER = """import com.sun.net.httpserver.*;
 
@@ -101,15 +102,23 @@ class Workerd(Server):
 
 
 class Cluster(Server):
-    """A running gateway, voters, and workers without a vote."""
+    """A running gateway, voters, and workers without a vote.
+
+    The first `unfit` peers find a `java` that fails, so they vote but run nothing.
+    """
 
     def __init__(self, voters: int, settings: str = "", workers: int = 0, secret: bool = False,
-                 programs: Path = BIN) -> None:
+                 programs: Path = BIN, unfit: int = 0) -> None:
         processes = lab.Lab()
         cluster = processes.cluster(voters, settings, secret=secret, programs=programs)
         for _ in range(workers):
             cluster.add_peer("vote = no")
-        cluster.start()
+        for peer in cluster.peers[:unfit]:
+            java = cluster.dir / f"jdk-of-{peer.name}/bin/java"
+            java.parent.mkdir(parents=True)
+            java.symlink_to("/bin/false")
+            peer.prefix = prefix_for(java.parents[1])
+        self.fixture = cluster.start()
         super().__init__(cluster.gateway.http_port, processes)
         self.nodes, self.peers = cluster.nodes, cluster.peers
 

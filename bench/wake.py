@@ -1,0 +1,219 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Hibernation of examples/spring-boot, through the gateway.
+
+    wake.py [-n ROUNDS] [-i SECONDS] [PART...]      (7 rounds of 2 s; all parts)
+
+Run by make bench-wake; needs wrk, Maven, and root to inspect the sandboxes. A figure is the median
+of the rounds. The parts:
+
+    first  the time to the first response: of `java -jar`, of the newest JDK with an AOT cache, and
+           of a sleeping instance whose image is not in the page cache. Also its memory meanwhile
+    rate   wrk with 64 connections, just before a sleep and just after the wake
+    many   100 applications on one worker with 2 GB for instances, called at random. Two more
+           voters run no functions. This part takes half an hour
+"""
+
+import argparse
+import glob
+import os
+import random
+import shutil
+import subprocess
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import lab
+import wrk
+from fixture import Response, expect, read_proc, wait_for, with_descendants
+from fixture.jdks import choose_jdks, java_version
+from fixture.sleep import instances, wait_for_state
+from functions import parse_arguments, timed_ms, verdict
+from functions_systems import Cluster, Server, memory_mb
+from services import SPRING_HEAP_MB, SPRING_PATH, SPRING_WARM_UP_S, spring_jar, upload
+
+MB = 1 << 20
+PLAIN, WAKE = "java -jar", "jsl, from an image"
+HEAP = f"-Xmx{SPRING_HEAP_MB}m"
+AOT_SINCE_JDK = 25  # for -XX:AOTCacheOutput
+APPLICATIONS, MEMORY_MB, CALLS, CALLS_PER_S = 100, 2048, 300, 1
+
+
+def deploy(cluster: Cluster, name: str, **fields: object) -> str:
+    """Returns the path of a call, which has been called once."""
+    cluster.ok("PUT", f"/functions/{name}", {
+        "archive": upload(cluster, spring_jar()), "server": True, "hibernate": True,
+        "max_instances": 1, "limits": {"memory_mb": SPRING_HEAP_MB}} | fields)
+    path = f"/fn/{name}{SPRING_PATH}"
+    cluster.ok("GET", path)
+    return path
+
+
+def wake(cluster: Cluster, path: str) -> None:
+    expect("JSL-Woken" in cluster.ok("GET", path).headers, "the call has woken no instance")
+
+
+def uncache_images(cluster: Cluster) -> None:
+    """An image has no name, so it can only be reached through a descriptor."""
+    images = [link for pid in cluster.pids() for link in glob.glob(f"/proc/{pid}/fd/*")
+              if os.path.basename(os.path.realpath(link)).startswith("#")]
+    expect(images, "no image is open")
+    for link in images:
+        with open(link, "rb") as image:
+            os.fdatasync(image)
+            os.posix_fadvise(image.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
+def sleeper_mb(cluster: Cluster) -> float:
+    """The private pages, page tables and files in memory of the sandbox that is stopped."""
+    peer = cluster.peers[0].process.pid
+    for child in read_proc(f"/proc/{peer}/task/{peer}/children").split():
+        pids = with_descendants([int(child)])
+        for pid in pids:
+            if "T (stopped)" in read_proc(f"/proc/{pid}/status"):
+                return memory_mb(pids, "Anonymous") + sum(map(page_tables_mb, pids)) + tmpfs_mb(pid)
+    raise SystemExit("wake.py: no sandbox is stopped")
+
+
+def page_tables_mb(pid: int) -> float:
+    return int(read_proc(f"/proc/{pid}/status").split("VmPTE:")[1].split()[0]) / 1024
+
+
+def tmpfs_mb(pid: int) -> float:
+    mounts = [line.split() for line in read_proc(f"/proc/{pid}/mounts").splitlines()]
+    paths = [f"/proc/{pid}/root{path}" for _, path, kind, *_ in mounts if kind == "tmpfs"]
+    used = {os.stat(path).st_dev: shutil.disk_usage(path).used for path in paths}
+    return sum(used.values()) / MB
+
+
+def train_aot_cache(java: Path, directory: Path) -> list[str]:
+    """Follows Spring Boot's manual, and returns the command that uses the cache."""
+    jar, cache = f"{directory}/{spring_jar().name}", f"{directory}/app.aot"
+    for arguments in (
+            ["-Djarmode=tools", "-jar", str(spring_jar()), "extract",
+             "--destination", str(directory)],
+            [HEAP, f"-XX:AOTCacheOutput={cache}", "-Dspring.context.exit=onRefresh", "-jar", jar]):
+        subprocess.run([str(java), *arguments], check=True, capture_output=True)
+    return [str(java), HEAP, "-XX:AOTMode=on", f"-XX:AOTCache={cache}", "-jar", jar]
+
+
+def startup_ms(command: list[str]) -> float:
+    server = Server(29601)
+
+    def start() -> None:
+        server.lab.start("java", [*command, f"--server.port={server.port}"], server.dir)
+        wait_for("Spring Boot", lambda: server.try_send("GET", SPRING_PATH).status == 200,
+                 interval_s=0.01)
+
+    ms = timed_ms(start)
+    server.close()
+    return ms
+
+
+def first(args: argparse.Namespace) -> None:
+    cluster = Cluster(1)
+    commands = {PLAIN: ["java", HEAP, "-jar", str(spring_jar())]}
+    newest, = choose_jdks("newest")
+    if java_version(newest) >= AOT_SINCE_JDK:
+        commands[f"JDK {java_version(newest)}, AOT cache"] = train_aot_cache(
+            newest / "bin/java", cluster.dir / "aot")
+    else:
+        lab.say(f"the AOT cache needs JDK {AOT_SINCE_JDK}")
+    path = deploy(cluster, "notes", idle_ms=1000)
+    times: dict[str, list[float]] = {name: [] for name in [*commands, WAKE]}
+    memory, images = [], []
+    for _ in range(args.n):
+        wait_for_state(cluster.fixture, "notes", "sleeping")
+        for name, command in commands.items():
+            times[name].append(startup_ms(command))
+        memory.append(sleeper_mb(cluster))
+        images.append(instances(cluster.fixture, "notes")[0]["image_bytes"] / MB)
+        uncache_images(cluster)
+        times[WAKE].append(timed_ms(lambda: wake(cluster, path)))
+    cluster.close()
+    ms = {name: lab.percentile(values, 50) for name, values in times.items()}
+    lab.row("first response", "ms", "fastest", "slowest")
+    for name, values in times.items():
+        lab.row(name, *(f"{value:.0f}" for value in (ms[name], min(values), max(values))))
+    lab.row("image in MB", f"{lab.percentile(images, 50):.0f}")
+    verdict("java -jar / wake", ms[PLAIN] / ms[WAKE], 20, 60)
+    verdict("MB of a sleeping instance", lab.percentile(memory, 50), 10, 4, most=True)
+
+
+def rate(args: argparse.Namespace) -> None:
+    cluster = Cluster(1)
+    path = deploy(cluster, "notes", idle_ms=1000)
+
+    def measure(seconds: int) -> float:
+        figures = wrk.run(seconds, 64, cluster.url(path))
+        expect(not figures["failed"], "requests have failed")
+        return figures["rate"]
+
+    measure(SPRING_WARM_UP_S)
+    ratios = []
+    lab.row("requests a second", "before", "after")
+    for number in range(args.n):
+        before = measure(args.i)
+        wait_for_state(cluster.fixture, "notes", "sleeping")
+        wake(cluster, path)
+        after = measure(args.i)
+        lab.row(f"sleep {number + 1}", f"{before:.0f}", f"{after:.0f}")
+        ratios.append(after / before)
+        measure(2 * args.i)  # so that the next round begins in a steady state
+    cluster.close()
+    verdict("rate after a wake / before", lab.percentile(ratios, 50), 0.95, 1)
+
+
+def call_at_random(cluster: Cluster, paths: list[str]) -> None:
+    """Calls arrive independently of each other, and do not wait for earlier responses."""
+    def call(path: str) -> tuple[int, Response]:
+        began_us = lab.now_us()
+        response = cluster.try_send("GET", path)
+        return lab.now_us() - began_us, response
+
+    dice, futures = random.Random(1), []
+    with ThreadPoolExecutor(CALLS) as threads:
+        for _ in range(CALLS):
+            time.sleep(dice.expovariate(CALLS_PER_S))
+            futures.append(threads.submit(call, dice.choice(paths)))
+    times, responses = zip(*(future.result() for future in futures))
+    lab.row("", "p50 ms", "p99 ms", "wakes", "cold starts", "failed")
+    lab.row(f"{CALLS} calls, {CALLS_PER_S} a second", lab.ms(times, 50), lab.ms(times, 99),
+            sum("JSL-Woken" in response.headers for response in responses),
+            sum(response.headers["JSL-Cold"] == "true" for response in responses),
+            sum(response.status != 200 for response in responses))
+
+
+def many(_args: argparse.Namespace) -> None:
+    cluster = Cluster(3, f"functions {{ memory-mb = {MEMORY_MB} }}", unfit=2)
+    elections = cluster.metrics()["jsl_elections_total"]
+    names = [f"notes{number}" for number in range(APPLICATIONS)]
+    call_at_random(cluster, [deploy(cluster, name) for name in names])
+    found = [instance for name in names for instance in instances(cluster.fixture, name)]
+    lab.row("workers, instances, sleeping", len({i["worker"] for i in found}), len(found),
+            sum(i["state"] == "sleeping" for i in found))
+    lab.row("MB of all processes (PSS)", f"{cluster.memory_mb('Pss'):.0f}")
+    lab.row("MB of images", sum(i.get("image_bytes", 0) for i in found) // MB)
+    verdict("elections", cluster.metrics()["jsl_elections_total"] - elections, 0, None, most=True)
+    cluster.close()
+
+
+PARTS = {"first": first, "rate": rate, "many": many}
+
+
+def main() -> int:
+    args = parse_arguments(PARTS, n=7)
+    if not shutil.which("wrk") or os.getuid() != 0:
+        print("skipped: no wrk, or not root")
+        return 0
+    spring_jar()  # while Maven still has a network
+    lab.isolate()
+    for part in args.parts:
+        PARTS[part](args)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
