@@ -557,6 +557,23 @@ await test("the instances are listed, each with a thread dump", async () => {
 	await sees(page, "#fn-tab-instances", /No response from 2 workers.*No instance is running/s);
 });
 
+await test("hibernation is switched on, and shows the sleep and the wake", async () => {
+	await api("PUT", "functions/drowsy", { source: handler("one"), idle_ms: 200 });
+	const page = await open(`${OPEN_URL}/#functions/drowsy/settings`, { width: 390 });
+	const visit = tab => page.goto(`${OPEN_URL}/#functions/drowsy/${tab}`);
+	await press(page, "Change the resources…");
+	await control(page, "Hibernate when idle").selectOption("true");
+	await accept(page);
+	await visit("metrics");
+	await sees(page, "#fn-counts", "and 1 sleeping");
+	await visit("call");
+	await press(page, "Send");
+	await sees(page, "#fn-verdict", "woken · version 2");
+	await visit("instances");
+	await sees(page, "#fn-instances", /(sleeping.*MB on disk|frozen.*) · 1 wake · last wake took \d/s);
+	await audit(page);
+});
+
 // ---- Settings, and who sees them ----
 
 await test("an application shows its settings and warnings, and keeps them", async () => {
@@ -570,7 +587,7 @@ await test("an application shows its settings and warnings, and keeps them", asy
 	await control(page, "JVM options").fill("-Dlist=a, b\n-ea\n");
 	await control(page, "Health path").fill("/up");
 	await control(page, "Shutdown timeout").fill("3");
-	await control(page, "Life without calls").fill("");
+	await control(page, "Instance idle timeout").fill("");
 	await audit(page);
 	await accept(page);
 	await chooseJar(page, build({ Site: SERVER })("site.jar", "--main-class", "Site", "Site.class"), "server");
