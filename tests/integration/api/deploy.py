@@ -115,6 +115,17 @@ class Settings(unittest.TestCase):
         api.expect(200, "PUT", "/keys/host", {"hosting": False})
         self.assertEqual(api.expect(200, "GET", path)["access"], "keys")
 
+    def test_hibernation_needs_hosting_and_instances(self) -> None:
+        owner = new_key("sleeper")
+        path, body = "/functions/drowsy", {"source": HELLO, "handler": "Hello", "hibernate": True}
+        self.assertRegex(refusal(403, "PUT", path, body, **owner), "hibernate.*hosting")
+        self.assertEqual(api.expect(200, "PUT", "/keys/sleeper", {"hosting": True})["sleeping"], 32)
+        self.assertIn("hibernate: only a handler",
+                      refusal(400, "PUT", path, {**TASK, "hibernate": True}, **owner))
+        self.assertIs(api.expect(201, "PUT", path, body, **owner)["hibernate"], True)
+        api.expect(200, "PUT", "/keys/sleeper", {"hosting": False})
+        self.assertIs(api.expect(200, "GET", path)["hibernate"], False)
+
 
 class Aliases(unittest.TestCase):
     """aliases.py calls them."""
