@@ -9,6 +9,7 @@ dist_docguides_DATA = \
 	%D%/guides/frameworks.md \
 	%D%/guides/functions.md \
 	%D%/guides/grading.md \
+	%D%/guides/hibernation.md \
 	%D%/guides/jobs.md \
 	%D%/guides/lambda.md \
 	%D%/guides/releases.md \
