@@ -422,6 +422,8 @@ enum jsl_rule {
 	JSL_RULE_W25_OVERDUE,      /* a slow hibernation blocks nobody */
 	JSL_RULE_W25_PARALLEL,     /* wakes do not queue like starts */
 	JSL_RULE_W25_HEADROOM,     /* memory is kept free for a wake */
+	JSL_RULE_W25_YIELDED,      /* a stopping instance keeps its slot */
+	JSL_RULE_W25_BURST,        /* a burst of wakes stops no instance */
 	JSL_RULE_W25_PATIENCE,     /* a call prefers a wake to a start */
 	JSL_RULE_W3_NESTED,        /* starting callers leave a core to their target */
 	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */

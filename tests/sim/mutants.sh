@@ -518,7 +518,14 @@ W25_PROMISE|pool_sleep|0|no wake takes promised memory back
 W25_OVERDUE|pool_sleep|0|a slow hibernation blocks nobody
 W25_PARALLEL|pool_sleep|0|wakes do not queue like starts
 W25_HEADROOM|pool_sleep|0|memory is kept free for a wake
+W25_YIELDED|pool_sleep|0|a stopping instance keeps its slot
+W25_BURST|pool_sleep|0|a burst of wakes stops no instance
 W25_PATIENCE|pool_sleep|0|a call prefers a wake to a start
+W25_RESERVE|functions|2000|a wake reserves its memory
+W25_DISCARD|functions|200|a sleeping instance stops unwoken
+W25_KEY|functions|200|a key's sleepers have a limit
+W25_WORKER|functions|200|a worker's sleepers have a limit
+W25_EXPIRE|functions|200|a sleep has a maximum length
 W9_LEFT|functions|1|a worker that left ends its calls
 W2_POOL|functions|200|a worker keeps to its part
 W3_LAZY|functions|1|a short wait starts no instance

@@ -360,17 +360,37 @@ START_TEST(two_versions_alternate_quickly_in_one_place)
 }
 END_TEST
 
+START_TEST(an_instance_that_yields_its_place_really_hibernates)
+{
+	struct jsl_pool_opts opts = opts_with(1000, 1000);
+
+	opts.max_sleeping = 1;
+	begin_sleepy_with(opts);
+	SETTINGS(1).idle_ms = DAY_MS;
+	SETTINGS(2).owner = 2;
+	SETTINGS(3).owner_instances = 1;
+	warm(1);
+	put_to_sleep(2, 2);
+	call(3, 1);
+	pass(1);
+	ck_assert_uint_eq(STATS(1).hibernating, 1);
+	ck_assert_uint_eq(STOPS(2, SLEEPERS), 1);
+}
+END_TEST
+
 START_TEST(a_victim_cannot_take_its_memory_back)
 {
 	struct call *c;
 
-	begin_sleepy(150, 1000);
-	SETTINGS(2).owner = 2;
+	begin_sleepy(250, 1000);
+	SETTINGS(3).owner = 2;
 	warm(1);
-	c = call(2, 1);
-	pass(10);
-	call(1, 1);
-	pass(SAVE_MS + 400);
+	warm(2);
+	c = call(3, 1);
+	for (uint64_t n = 0; n < 30; n++) {
+		pass(SAVE_MS / 10);
+		call(1 + n % 2, 1);
+	}
 	ck_assert_int_eq(c->outcome, ANSWERED);
 }
 END_TEST
@@ -397,6 +417,23 @@ START_TEST(waiting_calls_get_one_hibernation_for_each_core)
 	pass(2 * SAVE_MS + WAKE_MS + 1);
 	ck_assert_uint_eq(STATS(0).waiting, 0);
 	ck_assert_uint_eq(STATS(0).sleeping, 3);
+}
+END_TEST
+
+START_TEST(a_burst_of_wakes_stops_no_busy_instance)
+{
+	begin_sleepy(450, 1000);
+	for (uint64_t n = 1; n <= 8; n++) {
+		SETTINGS(n).owner = n;
+		w.versions[n].save_ms = 2000;
+		warm(n);
+	}
+	pass(1000);
+	call(8, 1500);
+	for (uint64_t n = 1; n <= 4; n++)
+		call(n, 1);
+	pass(DAY_MS / 2);
+	ck_assert_uint_eq(STATS(0).sleeping, 8);
 }
 END_TEST
 
@@ -440,6 +477,8 @@ SUITE_MAIN("pool_sleep", a_call_wakes_the_sleeping_instance,
 	   a_frozen_instance_yields_to_anyone, a_busy_victim_stops_after_its_call,
 	   sleeping_instances_yield_only_if_nothing_else_helps,
 	   two_versions_alternate_quickly_in_one_place,
+	   an_instance_that_yields_its_place_really_hibernates,
 	   a_victim_cannot_take_its_memory_back, a_hibernation_that_hangs_is_evicted,
 	   waiting_calls_get_one_hibernation_for_each_core,
-	   memory_is_kept_free_for_the_next_wake, a_nested_call_wakes_a_guest)
+	   a_burst_of_wakes_stops_no_busy_instance, memory_is_kept_free_for_the_next_wake,
+	   a_nested_call_wakes_a_guest)

@@ -253,17 +253,21 @@ static bool choose(struct search *s, uint64_t missing)
 	return true;
 }
 
-/* If too many instances are hibernating, the claimant waits, and chooses again later. */
-static void remove_victim(const struct search *s, struct jsl_pool_instance *i,
+/* Returns false if the claimant has to wait, because too many others are hibernating. */
+static bool remove_victim(const struct search *s, struct jsl_pool_instance *i,
 			  enum jsl_pool_stop why)
 {
 	struct jsl_pool *p = s->pool;
 
-	if (!would_hibernate(s, i))
+	if (!would_hibernate(s, i)) {
 		jsl_pool__retire(p, i, why);
-	else if (s->claimant == NULL ||
-		 jsl_pool__hibernations(p, s->claimant) < p->opts.cores)
-		jsl_pool__hibernate(p, s->now_us, i, why);
+		return true;
+	}
+	if (s->claimant != NULL &&
+	    jsl_pool__hibernations(p, s->claimant) >= p->opts.cores)
+		return false;
+	jsl_pool__hibernate(p, s->now_us, i, why);
+	return true;
 }
 
 /* Retire the victims if @evict, or else leave them alone. */
@@ -272,10 +276,14 @@ static void settle(struct search *s, bool evict)
 	if (jsl_list_empty(&s->victims))
 		return;
 	for (struct jsl_list *it; (it = jsl_list_pop_front(&s->victims)) != NULL;) {
-		if (evict)
-			remove_victim(
-				s, jsl_container_of(it, struct jsl_pool_instance, victim),
-				JSL_POOL_STOP_EVICTED);
+		struct jsl_pool_instance *i =
+			jsl_container_of(it, struct jsl_pool_instance, victim);
+
+		/* The later victims would suffer more, and may be idle at the next
+		 * choice. */
+		if (evict && !remove_victim(s, i, JSL_POOL_STOP_EVICTED) &&
+		    JSL_RULE(W25_BURST))
+			evict = false;
 	}
 	jsl_pool__count(s->pool);
 }
@@ -298,7 +306,7 @@ static bool retire_one(const struct search *s, enum jsl_pool_stop why)
 
 	if (i == NULL)
 		return false;
-	remove_victim(s, i, i->replaced ? JSL_POOL_STOP_REPLACED : why);
+	(void)remove_victim(s, i, i->replaced ? JSL_POOL_STOP_REPLACED : why);
 	jsl_pool__count(s->pool);
 	return true;
 }

@@ -11,8 +11,8 @@
 #include "base/rule.h"
 #include "base/util.h"
 
-/* A function can delay its hibernation, so others wait for it only for this time. */
-#define OVERDUE_US (10 * POOL_SECOND_US)
+/* A function can delay its hibernation, so others wait only for drain_us, or this. */
+#define MIN_OVERDUE_US (5 * POOL_SECOND_US)
 /* At most one part in this many of the memory is kept free for the next wake. */
 #define HEADROOM_PARTS 4
 
@@ -61,7 +61,7 @@ static void order_hibernation(struct jsl_pool *p, uint64_t now_us,
 			      struct jsl_pool_instance *i)
 {
 	i->sleep.overdue = false;
-	i->sleep.due_us = now_us + OVERDUE_US;
+	i->sleep.due_us = now_us + jsl_max(p->opts.drain_us, MIN_OVERDUE_US);
 	jsl_pool__order(p, i, POOL_HIBERNATING);
 	pool_plan_at(p, i->sleep.due_us);
 }

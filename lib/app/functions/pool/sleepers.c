@@ -53,12 +53,21 @@ uint64_t jsl_pool__disk_bytes(const struct jsl_pool *p)
 	return sum;
 }
 
+/* W8. This plan has given its place away, which is right only if it hibernates. */
+static bool has_just_yielded(const struct jsl_pool_instance *i)
+{
+	const struct pool_owner *o = i->version->owner;
+
+	return o->usage.instances >= o->limit && JSL_RULE(W25_YIELDED) &&
+	       !jsl_list_empty(&i->action);
+}
+
 /* A new image competes with the existing ones, and may lose. */
 static bool may_lose(const struct claim *c, const struct jsl_pool_instance *i)
 {
 	if (i->version == c->claimant)
 		return c->resource == DISK;
-	return c->resource == SLOTS || i->state == POOL_SLEEPING;
+	return c->resource == SLOTS ? !has_just_yielded(i) : i->state == POOL_SLEEPING;
 }
 
 static uint64_t last_use(const struct jsl_pool_instance *i)
@@ -138,6 +147,14 @@ void jsl_pool__reserve_disk(struct jsl_pool *p, struct jsl_pool_instance *i)
 	i->sleep.image_bytes = jsl_min(most, i->sleep.image_bytes + (budget - used));
 }
 
+/* Without a @loser, the next plan finds one among those that have just yielded. */
+static bool free_slot(struct jsl_pool *p, struct jsl_pool_instance *loser)
+{
+	if (loser == NULL)
+		pool_plan_at(p, 0);
+	return evict(p, loser, JSL_POOL_STOP_SLEEPERS);
+}
+
 void jsl_pool__limit_sleepers(struct jsl_pool *p)
 {
 	const struct claim claim = {SLOTS, NULL};
@@ -146,11 +163,11 @@ void jsl_pool__limit_sleepers(struct jsl_pool *p)
 		const struct pool_owner *o = pool_owner_of(it);
 
 		while (o->sleepers > o->max_sleepers && JSL_RULE(W25_KEY) &&
-		       evict(p, least_recently_used(o, &claim), JSL_POOL_STOP_SLEEPERS))
+		       free_slot(p, least_recently_used(o, &claim)))
 			continue;
 	}
 	while (p->sleepers > p->opts.max_sleeping && JSL_RULE(W25_WORKER) &&
-	       evict(p, find_loser(p, &claim), JSL_POOL_STOP_SLEEPERS))
+	       free_slot(p, find_loser(p, &claim)))
 		continue;
 }
 
