@@ -521,7 +521,7 @@ W25_HEADROOM|pool_sleep|0|memory is kept free for a wake
 W25_YIELDED|pool_sleep|0|a stopping instance keeps its slot
 W25_BURST|pool_sleep|0|a burst of wakes stops no instance
 W25_PATIENCE|pool_sleep|0|a call prefers a wake to a start
-W25_RESERVE|functions|2000|a wake reserves its memory
+W25_RESERVE|functions|1|a wake reserves its memory
 W25_DISCARD|functions|200|a sleeping instance stops unwoken
 W25_KEY|functions|200|a key's sleepers have a limit
 W25_WORKER|functions|200|a worker's sleepers have a limit

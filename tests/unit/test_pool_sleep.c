@@ -422,18 +422,20 @@ END_TEST
 
 START_TEST(a_burst_of_wakes_stops_no_busy_instance)
 {
-	begin_sleepy(450, 1000);
-	for (uint64_t n = 1; n <= 8; n++) {
+	struct jsl_pool_opts opts = opts_with(350, 1000);
+
+	opts.cores = 1;
+	begin_sleepy_with(opts);
+	for (uint64_t n = 1; n <= 6; n++) {
 		SETTINGS(n).owner = n;
 		w.versions[n].save_ms = 2000;
 		warm(n);
 	}
-	pass(1000);
-	call(8, 1500);
-	for (uint64_t n = 1; n <= 4; n++)
+	call(6, 1500);
+	for (uint64_t n = 1; n <= 3; n++)
 		call(n, 1);
 	pass(DAY_MS / 2);
-	ck_assert_uint_eq(STATS(0).sleeping, 8);
+	ck_assert_uint_eq(STATS(0).sleeping, 6);
 }
 END_TEST
 

@@ -124,11 +124,15 @@ static void on_stopped(struct world *w, struct node *n, void *i)
 	instance_end(w, i, false);
 }
 
-void instance_stop(struct world *w, struct instance *i, bool discard)
+void instance_stop(struct world *w, struct node *n, const struct jsl_pool_action *a)
 {
+	struct instance *i = jsl_pool_arg(a->instance);
+
+	trace(w, "worker %" PRIu64 " stops an instance of %" PRIu64 " for reason %d",
+	      n->id, a->number, a->stop);
 	expect(w, jsl_list_empty(&i->running),
 	       "W9: an instance is stopped during a call");
-	expect(w, discard == (i->phase == ASLEEP && i->is_dropped),
+	expect(w, a->discard == (i->phase == ASLEEP && i->is_dropped),
 	       "W25: a stop wakes without memory, or skips the shutdown hooks");
 	i->stopping = true;
 	after(w, between(w, MS, 50 * MS), i->worker, on_stopped, i);

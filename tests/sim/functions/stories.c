@@ -498,6 +498,24 @@ static void a_flood_leaves_room_in_the_queue(struct world *w)
 	all_answered(w, modest);
 }
 
+/* W25. The memory holds half of the instances. */
+static void functions_take_turns_to_sleep(struct world *w)
+{
+	struct function rare = plain;
+
+	rare.settings.hibernate = true;
+	rare.gap_us = 6 * SECONDS;
+	for (unsigned n = 0; n < FUNCTIONS_MAX; n++) {
+		rare.key = n % KEYS;
+		add(w, rare);
+	}
+	world_run(w, 120 * SECONDS);
+	for (unsigned n = 0; n < FUNCTIONS_MAX; n++) {
+		expect(w, w->versions[n].starts == 1, "version %u starts again", n);
+		none_slower(w, &w->functions[n], 10 * SECONDS);
+	}
+}
+
 /* The reservations of one key's sleeping constructors hold all of the memory. */
 static void slow_starts_give_way(struct world *w)
 {
@@ -710,6 +728,7 @@ static const struct story {
 	STORY(full_cores_get_no_further_instance, 1, 8192),
 	STORY(keys_take_turns_to_start, 1, 8192),
 	STORY(a_flood_leaves_room_in_the_queue, 1, 8192),
+	STORY(functions_take_turns_to_sleep, 1, 300),
 	STORY(slow_starts_give_way, 1, 300),
 	STORY(a_minimum_evicts_nothing, 1, 300),
 	STORY(a_used_instance_stays, 1, 300),

@@ -284,13 +284,7 @@ void worker_act(struct world *w, struct node *n)
 			break;
 		case JSL_POOL_START: instance_start(w, n, &a); break;
 		case JSL_POOL_CUT: streams_cut(w, jsl_pool_arg(a.instance)); break;
-		case JSL_POOL_STOP:
-			trace(w,
-			      "worker %" PRIu64 " stops an instance of %" PRIu64
-			      " for reason %d",
-			      n->id, a.number, a.stop);
-			instance_stop(w, jsl_pool_arg(a.instance), a.discard);
-			break;
+		case JSL_POOL_STOP: instance_stop(w, n, &a); break;
 		case JSL_POOL_REPORT:
 			rollout_of(w, a.number)->states[n->index] =
 				jsl_pool_report(n->pool, a.number).state;

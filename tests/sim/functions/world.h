@@ -375,7 +375,7 @@ bool instance_is_flawed(const struct instance *i);
 void instance_sicken(struct world *w, struct instance *i, uint64_t us);
 void instance_start(struct world *w, struct node *n, const struct jsl_pool_action *a);
 void instance_run(struct world *w, struct instance *i, struct request *q);
-void instance_stop(struct world *w, struct instance *i, bool discard);
+void instance_stop(struct world *w, struct node *n, const struct jsl_pool_action *a);
 void instance_end(struct world *w, struct instance *i, bool unable);
 /** The nested call of @q has ended. */
 void instance_resume(struct world *w, struct request *q);

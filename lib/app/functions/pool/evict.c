@@ -157,9 +157,10 @@ static bool would_hibernate(const struct search *s, const struct jsl_pool_instan
 /* An instance that can hibernate loses little, so its turn only has to repay its wake. */
 static uint64_t turn_of(const struct search *s, const struct jsl_pool_instance *i)
 {
-	return would_hibernate(s, i) && JSL_RULE(W25_TURN)
-		       ? jsl_min(i->last_wake_us, POOL_TURN_US)
-		       : POOL_TURN_US;
+	/* Before its first measurement, its wake would reserve all of memory_bytes. */
+	if (i->measured && would_hibernate(s, i) && JSL_RULE(W25_TURN))
+		return jsl_min(i->last_wake_us, POOL_TURN_US);
+	return POOL_TURN_US;
 }
 
 static bool may_go(const struct search *s, const struct jsl_pool_instance *i,
@@ -279,8 +280,7 @@ static void settle(struct search *s, bool evict)
 		struct jsl_pool_instance *i =
 			jsl_container_of(it, struct jsl_pool_instance, victim);
 
-		/* The later victims would suffer more, and may be idle at the next
-		 * choice. */
+		/* Later victims would lose more, and may be idle by the next plan. */
 		if (evict && !remove_victim(s, i, JSL_POOL_STOP_EVICTED) &&
 		    JSL_RULE(W25_BURST))
 			evict = false;

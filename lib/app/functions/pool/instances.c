@@ -217,7 +217,10 @@ void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
 {
 	struct jsl_pool_version *v = i->version;
 
-	if (pool_is_launching(i) || is_unmeasurable(i) || bytes == i->bytes)
+	if (pool_is_launching(i) || is_unmeasurable(i))
+		return;
+	i->measured = true;
+	if (bytes == i->bytes)
 		return;
 	i->bytes = bytes;
 	i->peak_bytes = jsl_max(i->peak_bytes, bytes);

@@ -205,6 +205,7 @@ struct round {
 	uint32_t fresh;		 /* those that are not slow yet */
 	uint32_t calling;	 /* those that may be waiting for a nested call */
 	uint64_t promised_bytes; /* to earlier owners that wait for evictions */
+	bool wake_waits;	 /* one of those promises is for a wake */
 	uint64_t awaited_bytes;	 /* by the first owner that waits for the reserve */
 	const struct pool_owner *awaiting;
 
@@ -295,9 +296,8 @@ static bool free_memory(const struct round *r, const struct jsl_pool_version *v,
 static enum attempt find_memory(struct round *r, struct jsl_pool_version *v,
 				enum need need, uint64_t bytes)
 {
-	bool is_saving = v->sleeper != NULL && pool_is_saving(v->sleeper);
-
-	if (!is_saving)
+	/* The memory of a sleeper that is being saved already counts as leaving. */
+	if (v->sleeper != NULL && !pool_is_saving(v->sleeper))
 		bytes = added_bytes(v, bytes);
 	if (!free_memory(r, v, need, bytes)) {
 		v->obstacle = JSL_POOL_NO_MEMORY;
@@ -307,8 +307,9 @@ static enum attempt find_memory(struct round *r, struct jsl_pool_version *v,
 		return PREPARED;
 	r->promised_bytes += bytes;
 	r->pending_bytes += bytes;
-	/* It must not overtake the owner for whose sake it is hibernating. */
-	if (is_saving && JSL_RULE(W25_PROMISE))
+	/* A hibernation takes long, so a wake neither overtakes nor is overtaken. */
+	r->wake_waits |= v->sleeper != NULL;
+	if (r->wake_waits && JSL_RULE(W25_PROMISE))
 		return PREPARED;
 	jsl_list_remove(&v->owner->link);
 	jsl_list_push_front(&r->pool->owners, &v->owner->link);

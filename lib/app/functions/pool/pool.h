@@ -127,8 +127,7 @@ enum jsl_pool_action_kind {
 	JSL_POOL_CUT, /* close the streams of .instance, and its later ones, for .cut */
 	JSL_POOL_FORGET, /* the version is dropped: drop its code and its fetch */
 	JSL_POOL_REPORT, /* send jsl_pool_report() of this candidate to the leader */
-	/* .instance is idle, or frozen; then jsl_pool_asleep(), unless a WAKE comes first
-	 */
+	/* .instance is idle or frozen; then jsl_pool_asleep(), unless a WAKE comes */
 	JSL_POOL_HIBERNATE,
 	JSL_POOL_WAKE, /* at any time after a HIBERNATE; then jsl_pool_awake() */
 };

@@ -126,6 +126,7 @@ struct jsl_pool_instance {
 	bool begun;    /* the caller has taken its START */
 	bool launched; /* it is ready, but may still have to survive until ready_us */
 	bool replaced; /* its version was current, and is no longer */
+	bool measured; /* `bytes` is no longer the reservation of its start */
 	bool unhealthy, degraded;
 	uint32_t running; /* calls that have a place */
 	uint64_t calls;	  /* that have ended */

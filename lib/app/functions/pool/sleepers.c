@@ -131,8 +131,7 @@ void jsl_pool__reserve_disk(struct jsl_pool *p, struct jsl_pool_instance *i)
 	const struct claim claim = {DISK, i->version};
 	uint64_t budget = p->opts.hibernation_bytes, used;
 	uint64_t most = jsl_max(i->bytes, i->version->settings.memory_bytes);
-	/* Compression usually halves an image, so a first attempt evicts only for that.
-	 */
+	/* Compression usually halves an image, so a first save evicts only for that. */
 	uint64_t least = i->sleep.failed_saves == 0 ? i->bytes / 2 : i->bytes;
 
 	i->sleep.image_bytes = jsl_min(least, budget);
