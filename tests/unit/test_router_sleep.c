@@ -18,7 +18,7 @@
 #define IDLE_S	  60
 #define STARTUP_S 8
 
-enum state { EMPTY, STARTING, SLEEPING, RUNNING };
+enum state { EMPTY, STARTING, SLEEPING, RUNNING, DEAD, SILENT };
 
 static struct {
 	struct jsl_router *router;
@@ -106,13 +106,17 @@ static struct jsl_message_answer answer_of(size_t rank, enum jsl_refusal refusal
 
 static void reply_to_probe(const struct jsl_router_action *a)
 {
+	enum state state = w.states[rank_of(a->worker)];
 	struct jsl_message_answer answer;
 
 	w.probes++;
+	if (state == SILENT)
+		return;
 	if (a->probe.wanted > 0)
 		run_instance(rank_of(a->worker));
 	answer = answer_of(rank_of(a->worker), 0);
-	jsl_router_probed(w.router, w.now_us, a->worker, w.version.number, &answer);
+	jsl_router_probed(w.router, w.now_us, a->worker, w.version.number,
+			  state == DEAD ? NULL : &answer);
 }
 
 static void accept_or_refuse(const struct jsl_router_action *a)
@@ -138,6 +142,13 @@ static void take_actions(void)
 			accept_or_refuse(&a);
 		ck_assert_pstr_eq(jsl_router_check(w.router), NULL);
 	}
+}
+
+static void tick(void)
+{
+	w.now_us = jsl_router_deadline(w.router);
+	jsl_router_timer(w.router, w.now_us);
+	take_actions();
 }
 
 static void begin_call(struct jsl_router_call *c)
@@ -266,12 +277,30 @@ START_TEST(a_refused_wake_becomes_a_start_elsewhere)
 		w.states[3] = SLEEPING;
 		w.refusals[3] = rows[i].refusal;
 		begin_call(&c);
-		w.now_us = jsl_router_deadline(w.router);
-		jsl_router_timer(w.router, w.now_us);
-		take_actions();
+		tick();
 		ck_assert_uint_eq(end_call(&c), 0);
 		expect_steady_calls_at(0);
 		end(1, 0);
+	}
+}
+END_TEST
+
+START_TEST(a_sleeper_that_does_not_reply_loses_its_claim)
+{
+	struct jsl_router_call c;
+
+	for (enum state fault = DEAD; fault <= SILENT; fault++) {
+		begin(1);
+		ck_assert_uint_eq(call_after(0), 0);
+		tick();
+		w.states[0] = fault;
+		w.states[3] = SLEEPING;
+		w.now_us += IDLE_S * SECOND_US;
+		begin_call(&c);
+		while (c.worker == 0)
+			tick();
+		ck_assert_uint_eq(end_call(&c), 3);
+		end(1, 1);
 	}
 }
 END_TEST
@@ -292,8 +321,10 @@ START_TEST(the_part_of_a_minimum_does_not_move)
 	begin(1);
 	w.version.min_instances = 1;
 	w.states[3] = SLEEPING;
+	ck_assert_uint_eq(call_after(0), 3);
+	ck_assert_uint_eq(call_after(1), 3); /* while the minimum starts */
 	expect_steady_calls_at(0);
-	end(1, 0);
+	end(1, 1);
 }
 END_TEST
 
@@ -357,6 +388,7 @@ SUITE_MAIN("router_sleep", a_new_gateway_finds_the_sleeper_and_stays_there,
 	   the_start_after_a_failed_wake_keeps_the_part, a_burst_waits_for_one_wake,
 	   a_known_instance_stays_after_many_joins,
 	   a_refused_wake_becomes_a_start_elsewhere, a_draining_worker_is_not_woken,
+	   a_sleeper_that_does_not_reply_loses_its_claim,
 	   the_part_of_a_minimum_does_not_move, a_hot_version_wakes_before_it_starts,
 	   gateways_agree_on_the_earlier_of_two_instances,
 	   warm_calls_at_the_first_worker_cause_no_probes,

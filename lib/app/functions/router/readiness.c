@@ -73,13 +73,17 @@ static bool prefers_start(const struct jsl_seating *s, const struct jsl_seat *be
 	return ready->wait_us >= s->startup_us;
 }
 
-/* W26. A wake replaces a start at @best, unless that has begun and delays no call. */
+/*
+ * W26. A wake takes the place of a start at @best. While @ready serves the calls, it must
+ * not add an instance beside a start that has begun, or beyond the parts.
+ */
 static struct jsl_seat *prefer_sleeper(const struct jsl_seating *s, struct jsl_seat *best,
 				       const struct jsl_seat *ready)
 {
 	struct jsl_seat *sleeper = jsl_seating_sleeper(s);
 
-	if (sleeper == NULL || (ready != NULL && best->instances > 0))
+	if (sleeper == NULL ||
+	    (ready != NULL && (best->instances > 0 || sleeper->part == 0)))
 		return best;
 	return sleeper;
 }

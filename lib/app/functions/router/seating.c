@@ -394,6 +394,26 @@ static void expire(struct jsl_seating *s, struct jsl_seat *seat)
 	seat->instances = seat->ready = seat->healthy = 0;
 }
 
+/* W26. A sleeper that no probe confirms must not keep calls from other workers. */
+static void forget_sleeper(struct jsl_seating *s, struct jsl_seat *seat)
+{
+	if (seat->sleeping > 0)
+		s->edition = 0;
+	seat->sleeping = 0;
+}
+
+static void review_sleeper(struct jsl_seating *s, struct jsl_seat *seat, uint64_t now_us)
+{
+	uint64_t overdue_us = seat->probed_us + JSL_ROUTER_DOUBT_US;
+
+	if (seat->sleeping == 0 || !seat->probing)
+		return;
+	if (now_us >= overdue_us)
+		forget_sleeper(s, seat);
+	else
+		s->review_at_us = jsl_min(s->review_at_us, overdue_us);
+}
+
 static void review_seat(struct jsl_seating *s, struct jsl_seat *seat, uint64_t now_us)
 {
 	uint64_t seconds = (now_us - s->reviewed_us) / SECOND_US;
@@ -404,6 +424,7 @@ static void review_seat(struct jsl_seating *s, struct jsl_seat *seat, uint64_t n
 	seat->warm = now_us < seat->warm_until_us || (seat->warm && seat->detached > 0);
 	if (!seat->warm && !seat->kept && seat->open == 0)
 		expire(s, seat);
+	review_sleeper(s, seat, now_us);
 	if (seat->part > 0 && seat->instances > 0 && seat->healthy == 0)
 		jsl_seating_probe(s, now_us, seat,
 				  0); /* no call will show its recovery */
@@ -653,8 +674,10 @@ void jsl_seating_probed(struct jsl_seating *s, uint64_t now_us, uint64_t worker,
 	seat->probing = false;
 	seat->next_probe_us = now_us + PROBE_GAP_US;
 	s->roster->news = true;
-	if (answer == NULL)
+	if (answer == NULL) {
+		forget_sleeper(s, seat);
 		return;
+	}
 	learn_room(s, now_us, seat, answer);
 	if (answer->kind == JSL_ANSWER_REFUSED)
 		learn_refusal(s, now_us, seat, answer);
@@ -679,9 +702,13 @@ struct jsl_seat *jsl_seating_sleeper(const struct jsl_seating *s)
 	for (size_t i = 0; i < s->n_seats; i++) {
 		struct jsl_seat *seat = s->seats[i];
 
-		if (claim_of(s, seat) == SLEEPING && seat->part > 0 &&
-		    seat->penalty_us == 0)
-			found = found != NULL ? jsl_seat_better(found, seat) : seat;
+		if (claim_of(s, seat) != SLEEPING || !seat->usable ||
+		    seat->worker->draining || seat->penalty_us > 0)
+			continue;
+		if (found == NULL)
+			found = seat;
+		else if (seat->part > 0)
+			found = jsl_seat_better(found, seat);
 	}
 	return found;
 }

@@ -108,7 +108,10 @@ void jsl_seating_describe(struct jsl_seating *s,
 /** The best seat with a part, ready or not, or NULL. It may change n_seats. */
 struct jsl_seat *jsl_seating_best(struct jsl_seating *s, uint64_t now_us);
 
-/** W26. The best seat that has a part and must wake an instance for a call, or NULL. */
+/**
+ * W26. The best seat with a sleeping instance, or NULL. It is a spare seat only if
+ * min_instances or running instances hold all parts.
+ */
 struct jsl_seat *jsl_seating_sleeper(const struct jsl_seating *s);
 
 /** A call goes to @seat, which stays until jsl_seating_leave(). */
