@@ -93,10 +93,24 @@ static bool has_ready_instance(const struct node *n, const struct version *v)
 	return false;
 }
 
+static bool has_sleeper(const struct node *n, const struct version *v)
+{
+	jsl_list_foreach (it, &n->instances) {
+		const struct instance *i = instance_of(it);
+
+		if (i->version == v && instance_is_sleeper(i) && !i->stopping)
+			return true;
+	}
+	return false;
+}
+
 /* After a fault or a refusal, a gateway has reasons to avoid a worker for a while. */
 void rules_cold_send(struct world *w, const struct call *c, const struct node *worker)
 {
 	const struct version *v = c->version;
+	/* A sleeper may be discarded while the search waits for other replies. */
+	bool expects_wake = w->now_us < v->sleeper_us[worker->index] +
+						JSL_ROUTER_DOUBT_US + MARGIN_US;
 
 	if (!v->function->modest || has_ready_instance(worker, v))
 		return;
@@ -104,10 +118,14 @@ void rules_cold_send(struct world *w, const struct call *c, const struct node *w
 		const struct link *l = &c->gateway->links[n->index];
 		uint64_t troubled_us = jsl_max(l->healed_us, v->refused_us[n->index]);
 
-		if (l->faults == 0 && c->gateway->view[n->index].listed &&
-		    w->now_us > jsl_max(troubled_us, c->gateway->resumed_us) + AVOIDED_US)
-			expect(w, !has_idle_instance(n, v, c->began_us - MARGIN_US),
-			       "W2: a call waits for a start while an instance is idle");
+		if (l->faults > 0 || !c->gateway->view[n->index].listed ||
+		    w->now_us <=
+			    jsl_max(troubled_us, c->gateway->resumed_us) + AVOIDED_US)
+			continue;
+		expect(w, !has_idle_instance(n, v, c->began_us - MARGIN_US),
+		       "W2: a call waits for a start while an instance is idle");
+		expect(w, expects_wake || n->draining || !has_sleeper(n, v),
+		       "W26: a call waits for a start while an instance sleeps");
 	}
 }
 

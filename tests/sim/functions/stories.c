@@ -363,6 +363,31 @@ static void a_restarted_gateway_finds_the_instance(struct world *w)
 	expect(w, f->newest->starts == 2, "%u starts", f->newest->starts);
 }
 
+/* W26. The steady calls last for longer than a worker keeps a surplus instance (W9). */
+static void a_sleeper_stays_when_a_worker_returns(struct world *w)
+{
+	struct function sleepy = plain, *f;
+	struct node *first;
+
+	sleepy.settings.hibernate = true;
+	sleepy.settings.max_instances = 1;
+	f = add(w, sleepy);
+	first = worker_at(w, f->newest->number, 0);
+	node_kill(w, first);
+	world_run(w, 20 * SECONDS);
+	call(w, f, 1, true);
+	world_run(w, 5 * SECONDS);
+	node_start(w, first);
+	node_kill(w, gateway(w));
+	node_start(w, gateway(w));
+	world_run(w, 30 * SECONDS);
+	f->gap_us = 200 * MS;
+	clients_start(w, f);
+	world_run(w, 120 * SECONDS);
+	expect(w, f->newest->starts == 1 && w->wakes == 1, "%u starts and %u wakes",
+	       f->newest->starts, w->wakes);
+}
+
 static void spreading_delays_no_call(struct world *w)
 {
 	struct function *f = add_server(w, 0, 8);
@@ -719,6 +744,7 @@ static const struct story {
 	STORY(restarts_keep_a_single_instance_ready, 3, 8192),
 	STORY(a_returning_worker_takes_over_when_ready, 3, 8192),
 	STORY(a_restarted_gateway_finds_the_instance, 3, 8192),
+	STORY(a_sleeper_stays_when_a_worker_returns, 3, 8192),
 	STORY(spreading_delays_no_call, 3, 8192),
 	STORY(a_worker_of_0_3_gets_its_share, 3, 8192),
 	STORY(calls_prefer_a_healthy_worker, 3, 8192),

@@ -227,6 +227,8 @@ struct jsl_message_answer worker_probe(struct world *w, struct node *n,
 	      ": %u healthy, refusal %d",
 	      n->id, probe->wanted, v->number, answer.healthy, answer.refusal);
 	note_refusal(w, n, v, answer.refusal);
+	if (answer.sleeping > 0)
+		v->sleeper_us[n->index] = w->now_us;
 	return answer;
 }
 

@@ -84,6 +84,7 @@ struct version {
 	bool refused;		       /* by a worker that passed its part on */
 	uint64_t
 		refused_us[WORKERS_MAX]; /* when each last refused, except as NOT_READY */
+	uint64_t sleeper_us[WORKERS_MAX]; /* when a probe last found a sleeper there */
 	unsigned instances, starts, runs[WORKERS_MAX];
 };
 
