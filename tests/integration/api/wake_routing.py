@@ -9,7 +9,6 @@ so each mistake of a router starts an instance there.
 import base64
 import re
 import time
-from concurrent.futures import ThreadPoolExecutor
 
 from fixture import Cluster, expect, same
 from sleeping_counter import Counter, count_starts, join
@@ -46,8 +45,8 @@ def check_gateways(f: Counter) -> None:
 
 def check_burst(f: Counter) -> None:
     f.wait_for_sleep()
-    with ThreadPoolExecutor(8) as pool:
-        responses = pool.map(lambda c: c.ok("POST", f"/fn/{f.name}/"), [first, second] * 4)
+    calls = [client.connect().begin("POST", f"/fn/{f.name}/") for client in [first, second] * 4]
+    responses = [call.finish() for call in calls]
     for response in sorted(responses, key=lambda r: int(r.text)):
         f.check(response)
 
