@@ -292,15 +292,29 @@ void node_stop(struct world *w, struct node *n)
 {
 	trace(w, "node %" PRIu64 " stops", n->id);
 	n->stopped = true;
+	n->stopped_us = w->now_us;
 	each_link(w, n, link_strike);
 	depose(w, n);
 	if (n->is_worker)
 		spread(w, n, 3 * SECONDS, 10 * SECONDS);
 }
 
+/* A stopped worker cannot end its replaced instances, so they stay in the reserve. */
+static void postpone_replacements(const struct world *w, struct node *worker)
+{
+	jsl_list_foreach (it, &worker->instances) {
+		struct instance *i = jsl_container_of(it, struct instance, link);
+
+		if (i->relieved_us != 0)
+			i->relieved_us += w->now_us - worker->stopped_us;
+	}
+}
+
 void node_continue(struct world *w, struct node *n)
 {
 	trace(w, "node %" PRIu64 " continues", n->id);
+	if (n->is_worker)
+		postpone_replacements(w, n);
 	node_resume(w, n);
 	each_link(w, n, link_heal);
 	if (n->is_worker)

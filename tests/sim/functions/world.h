@@ -191,7 +191,7 @@ struct node {
 	unsigned index;
 	uint64_t id, boot;
 	bool is_worker, up, stopped;
-	uint64_t resumed_us;
+	uint64_t stopped_us, resumed_us;
 	uint64_t timer_us;
 	struct event *held; /* while it is stopped */
 	size_t n_held, held_cap;
