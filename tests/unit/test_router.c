@@ -528,6 +528,42 @@ START_TEST(w1_without_a_leader_a_silent_worker_gets_time_to_recover)
 }
 END_TEST
 
+static void expect_only(struct jsl_router *r, enum jsl_router_action_kind kind)
+{
+	struct jsl_router_action a;
+
+	ck_assert(jsl_router_next(r, NOW_US, &a));
+	ck_assert_int_eq(a.kind, kind);
+	ck_assert(!jsl_router_next(r, NOW_US, &a));
+}
+
+START_TEST(w5_a_delayed_reply_allows_no_second_run)
+{
+	struct jsl_router_call c[3];
+	struct jsl_router *r = jsl_router_new(1);
+
+	ck_assert_int_eq(set_members(r, 1), 0);
+	for (size_t i = 0; i < JSL_COUNT(c); i++) {
+		c[i] = (struct jsl_router_call){.wait_ms = 1000, .repeatable = true};
+		ck_assert_int_eq(jsl_router_call(r, NOW_US, &single, &c[i]), 0);
+		expect_only(r, JSL_ROUTER_SEND);
+	}
+	jsl_router_failed(r, NOW_US, &c[0], JSL_ROUTER_BROKEN);
+	expect_only(r, JSL_ROUTER_PING);
+	jsl_router_cancel(r, &c[0]);
+
+	/* That ping and the last call were sent before this loss. */
+	jsl_router_failed(r, NOW_US, &c[1], JSL_ROUTER_BROKEN);
+	jsl_router_pinged(r, 1, true);
+	ck_assert(jsl_router_answered(r, NOW_US, &c[2], &answered));
+	expect_only(r, JSL_ROUTER_PING);
+	jsl_router_pinged(r, 1, true);
+	expect_only(r, JSL_ROUTER_SEND);
+	jsl_router_cancel(r, &c[1]);
+	jsl_router_free(r);
+}
+END_TEST
+
 /* Returns how long a handover to @member takes to fail, if it never replies. */
 static uint64_t futile_handover_ms(struct jsl_node_info member)
 {
@@ -564,6 +600,7 @@ SUITE_MAIN("router", w2_only_a_load_that_outlasts_a_start_spreads,
 	   silent_workers_do_not_use_up_a_short_wait,
 	   w1_a_refused_call_ends_only_when_no_leader_is_expected,
 	   w1_without_a_leader_a_silent_worker_gets_time_to_recover,
+	   w5_a_delayed_reply_allows_no_second_run,
 	   w16_only_a_possible_successor_is_waited_for,
 	   the_messages_of_0_3_are_understood, a_probe_keeps_its_fields,
 	   the_hash_stays_as_it_is, parts_add_up_and_first_places_are_even,

@@ -181,12 +181,12 @@ void jsl_roster_await(struct jsl_roster *r, struct jsl_roster_worker *w)
 	ping(r, w);
 }
 
-void jsl_roster_heard(struct jsl_roster *r, struct jsl_roster_worker *w)
+void jsl_roster_heard(struct jsl_roster *r, struct jsl_roster_worker *w, uint64_t request)
 {
 	if (w->doubted)
 		changed(r);
 	r->news |= w->awaited;
-	w->heard_at = ++r->replies;
+	w->heard_at = jsl_max(w->heard_at, request);
 	w->silent_ticks = 0;
 	w->doubted = w->awaited = false;
 }
@@ -210,10 +210,14 @@ void jsl_roster_doubt(struct jsl_roster *r, struct jsl_roster_worker *w)
 bool jsl_roster_next_ping(struct jsl_roster *r, uint64_t *ret_id)
 {
 	struct jsl_list *first = jsl_list_pop_front(&r->pings);
+	struct jsl_roster_worker *w;
 
-	if (first != NULL)
-		*ret_id = jsl_container_of(first, struct jsl_roster_worker, due)->id;
-	return first != NULL;
+	if (first == NULL)
+		return false;
+	w = jsl_container_of(first, struct jsl_roster_worker, due);
+	w->ping = ++r->requests;
+	*ret_id = w->id;
+	return true;
 }
 
 /* After an error the next ping waits for a tick, so that a dead port causes no loop. */
@@ -226,7 +230,7 @@ void jsl_roster_pinged(struct jsl_roster *r, uint64_t id, bool replied)
 	jsl_list_remove(&w->due);
 	w->pinging = false;
 	if (replied)
-		jsl_roster_heard(r, w);
+		jsl_roster_heard(r, w, w->ping);
 	else
 		set_doubted(r, w);
 }

@@ -25,7 +25,8 @@ struct jsl_roster_worker {
 		calls; /* of struct jsl_router_call: those that it has been sent */
 	struct jsl_list streams; /* likewise: those that it has answered with a stream */
 	uint64_t id;
-	uint64_t heard_at; /* the roster's count of replies after its last one */
+	uint64_t heard_at; /* the number of the newest request that it has replied to */
+	uint64_t ping;	   /* the number of its last ping */
 	uint64_t listing;  /* the number of the last list of members that had it */
 	uint64_t features;
 	uint32_t seats; /* that point to it */
@@ -46,7 +47,7 @@ struct jsl_roster {
 	struct jsl_list watched; /* workers that have calls, or owe a reply */
 	struct jsl_list pings;	 /* workers whose ping is due */
 	struct jsl_list probes;	 /* of struct jsl_seat: those whose probe is due */
-	uint64_t replies;
+	uint64_t requests;	 /* calls and pings are numbered as they are sent */
 	uint64_t listings;
 	uint64_t edition; /* grows when a worker becomes usable or unusable, or changes */
 	bool news;	  /* waiting calls may now have a worker; the router resets it */
@@ -79,8 +80,9 @@ void jsl_roster_release(struct jsl_roster *r, struct jsl_roster_worker *w);
 void jsl_roster_watch(struct jsl_roster *r, struct jsl_roster_worker *w);
 /** Ping @w now, and set `news` at its next reply. */
 void jsl_roster_await(struct jsl_roster *r, struct jsl_roster_worker *w);
-/** @w has replied to a request. */
-void jsl_roster_heard(struct jsl_roster *r, struct jsl_roster_worker *w);
+/** @w has replied to the call or ping with the number @request. */
+void jsl_roster_heard(struct jsl_roster *r, struct jsl_roster_worker *w,
+		      uint64_t request);
 /** A request to @w has failed. */
 void jsl_roster_doubt(struct jsl_roster *r, struct jsl_roster_worker *w);
 

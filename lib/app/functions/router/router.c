@@ -168,7 +168,7 @@ static void lose(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *
 		may_repeat = false;
 	if (may_repeat && (!c->repeated || !JSL_RULE(W5_ONCE))) {
 		c->repeated = true;
-		c->lost_at = r->roster.replies;
+		c->lost_at = r->roster.requests;
 		c->since_us = now_us;
 	} else {
 		c->end = JSL_ROUTER_WORKER_LOST;
@@ -202,7 +202,7 @@ bool jsl_router_answered(struct jsl_router *r, uint64_t now_us, struct jsl_route
 			 const struct jsl_message_answer *answer)
 {
 	assert(c->seat != NULL);
-	jsl_roster_heard(&r->roster, c->seat->worker);
+	jsl_roster_heard(&r->roster, c->seat->worker, c->request);
 	if (answer->kind == JSL_ANSWER_ANSWERED && answer->result.stream != NULL) {
 		jsl_seating_open_stream(c->seating, now_us, c, answer);
 		c->streaming = true;
@@ -275,6 +275,7 @@ static void send_to(struct jsl_router *r, struct jsl_router_call *c,
 		JSL_RULE(W2_PART) ? seat->part : c->seating->version.max_instances;
 
 	c->seat = seat;
+	c->request = ++r->roster.requests;
 	c->worker = seat->worker->id;
 	c->patience_ms = patience_ms(c, choice, left_ms);
 	move(c, &seat->worker->calls);
@@ -316,6 +317,7 @@ static struct jsl_seat *seat_for_stream(struct jsl_router_call *c, struct jsl_se
 /*
  * Send @c, let it wait, or set its end. One fault often takes several workers. So the
  * second run, which is the last, goes only to a worker that has replied since the loss.
+ * The network may delay a reply, so only a request that was sent after the loss counts.
  */
 static bool place(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *c,
 		  struct jsl_router_action *ret)

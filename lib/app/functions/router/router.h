@@ -66,7 +66,8 @@ struct jsl_router_call {
 	struct jsl_seat *seat; /* while it is at a worker */
 	uint64_t since_us;
 	uint64_t search_us; /* since when it waits for probes; 0: it does not */
-	uint64_t lost_at;   /* the roster's count of replies when its worker was lost */
+	uint64_t request;   /* the roster's number for its last SEND */
+	uint64_t lost_at;   /* the roster's count of requests when its worker was lost */
 	uint32_t patience_ms;
 	uint8_t bounces;  /* refusals after it had waited for busy instances */
 	uint8_t repulses; /* refusals by workers that let no more calls wait */
