@@ -47,7 +47,7 @@ TABLE
 # and those before it. The files at the top of the part come last.
 cat >"$tmp/order" <<'ORDER'
 lib/app/store     | model client state objects leader api
-lib/runner        | box pager sandbox network host files jvm cds pool result job grading instance
+lib/runner        | box twin pager sandbox network host files jvm cds pool result job grading instance
 lib/app/functions | model router pool
 lib/app/peer      | files host restore
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
