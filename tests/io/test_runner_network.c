@@ -337,9 +337,41 @@ START_TEST(w23_a_sleep_resets_even_a_stalled_connection)
 }
 END_TEST
 
+/* The first call connects. The second judges the connection as HikariCP would. */
+/* clang-format off */
+static const char holder[] = HANDLER_WITH(
+	"java.net.Socket kept; long usedNs;",
+	"if (kept == null) {"
+	"  kept = new java.net.Socket(\"localhost\","
+	"      Integer.parseInt(x.getRequestURI().getQuery()));"
+	"  usedNs = System.nanoTime();"
+	"} else answer = System.nanoTime() - usedNs > 500_000_000 ? \"stale\" : \"fresh\";");
+/* clang-format on */
+
+START_TEST(w23_a_reset_connection_is_old_enough_to_be_validated)
+{
+	struct instance t = {.opts.hibernate = 1};
+	char target[32];
+	struct world w;
+
+	if (!world_init(&w, JSL_ISOLATION_SANDBOX))
+		return;
+	ck_assert_int_eq(listen(w.down.fd, 1), 0);
+	instance_start(&t, &w.f, holder);
+	snprintf(target, sizeof(target), "/?%d", w.down.port);
+	expect_body(&t, target, "fine");
+	fall_asleep(&t, 0);
+	wake(&t);
+	expect_body(&t, target, "stale");
+	jsl_instance_free(t.i);
+	world_deinit(&w);
+}
+END_TEST
+
 SUITE_MAIN("runner network", w12_a_job_reaches_only_its_own_destinations,
 	   each_host_has_an_address_and_java_holds_no_listener,
 	   the_jdk_has_its_trust_store, w12_the_runner_checks_its_own_list,
 	   without_a_sandbox_a_job_has_the_network_of_the_host,
 	   w7_an_instance_with_destinations_is_not_frozen,
-	   the_listeners_end_with_their_jvm, w23_a_sleep_resets_even_a_stalled_connection)
+	   the_listeners_end_with_their_jvm, w23_a_sleep_resets_even_a_stalled_connection,
+	   w23_a_reset_connection_is_old_enough_to_be_validated)

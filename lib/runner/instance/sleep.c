@@ -20,8 +20,9 @@
 #include "runner/instance/sleep.h"
 
 enum {
-	STEP_MS = 30000,   /* for the agent or jsl-box; the pager has its own limits */
-	FLUSH_MS = 3000,   /* for servers to take the last bytes of the JVM */
+	STEP_MS = 30000, /* for the agent or jsl-box; the pager has its own limits */
+	STALE_MS = 600,	 /* HikariCP trusts a connection for 500 ms after its last use */
+	FLUSH_MS = 3000, /* for servers to take the last bytes of the JVM */
 	FLUSH_LOOK_MS = 10 /* no event tells when they have */
 };
 
@@ -103,7 +104,8 @@ static enum progress disconnect(struct jsl_runner__sleep *s)
 	if (!jsl_runner__relay_flush(relay) && s->flush_ms <= FLUSH_MS &&
 	    start_timer(s, FLUSH_LOOK_MS) == PENDING)
 		return PENDING;
-	jsl_runner__relay_suspend(relay);
+	if (jsl_runner__relay_suspend(relay))
+		s->stale_us = jsl_now_us() + STALE_MS * UINT64_C(1000);
 	return DONE;
 }
 
@@ -130,6 +132,18 @@ static enum progress save(struct jsl_runner__sleep *s)
 	return pending_unless(s, err);
 }
 
+/** The timer repeats this step until a connection pool would notice the resets. */
+static enum progress resume(struct jsl_runner__sleep *s)
+{
+	uint64_t now_us = jsl_now_us();
+
+	release_files(s);
+	if (now_us < s->stale_us)
+		return start_timer(s, (s->stale_us - now_us) / 1000 + 1);
+	s->stale_us = 0;
+	return ask_box(s, JSL_BOX_RESUME, NULL);
+}
+
 static enum progress begin_phase(struct jsl_runner__sleep *s)
 {
 	event_del(&s->timer);
@@ -147,9 +161,7 @@ static enum progress begin_phase(struct jsl_runner__sleep *s)
 	case JSL_SLEEP_RESTORING:
 		return pending_unless(s,
 				      jsl_runner__image_restore(s->image, on_image, s));
-	case JSL_SLEEP_RESUMING:
-		release_files(s);
-		return ask_box(s, JSL_BOX_RESUME, NULL);
+	case JSL_SLEEP_RESUMING: return resume(s);
 	case JSL_SLEEP_AWAKE:
 		jsl_runner__vm_quarantine(s->opts.vm, false);
 		jsl_runner__relay_resume(s->opts.vm->outbound.relay);
@@ -193,6 +205,8 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 	(void)what;
 	if (s->sequence.phase == JSL_SLEEP_DISCONNECTING)
 		advance(s, disconnect(s));
+	else if (s->sequence.phase == JSL_SLEEP_RESUMING && s->stale_us != 0)
+		advance(s, resume(s));
 	else if (s->sequence.phase == JSL_SLEEP_SETTLING)
 		advance(s, fail(s, "it is still running a call that has ended"));
 	else

@@ -35,7 +35,8 @@ struct jsl_runner__sleep {
 	int ranges;			 /* borrowed from the result of the save */
 	struct jsl_runner__image *image; /* NULL: none */
 	uint64_t max_image_bytes, image_bytes;
-	uint64_t since_us;		      /* when the hibernation was requested */
+	uint64_t since_us; /* when the hibernation was requested */
+	uint64_t stale_us; /* after a reset, it must not resume before this; or 0 */
 	char why[JSL_RUNNER__SLEEP_WHY_SIZE]; /* it is FROZEN, REFUSED or LOST; or "" */
 	bool may_retry;
 };

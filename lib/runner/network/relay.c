@@ -245,13 +245,17 @@ bool jsl_runner__relay_flush(struct jsl_runner__relay *relay)
 	return true;
 }
 
-void jsl_runner__relay_suspend(struct jsl_runner__relay *relay)
+bool jsl_runner__relay_suspend(struct jsl_runner__relay *relay)
 {
+	bool had_connections;
+
 	if (relay == NULL)
-		return;
+		return false;
+	had_connections = !jsl_list_empty(&relay->connections);
 	relay->is_suspended = true;
 	(void)watch_gates(relay);
 	reset_connections(relay);
+	return had_connections;
 }
 
 void jsl_runner__relay_resume(struct jsl_runner__relay *relay)

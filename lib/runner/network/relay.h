@@ -58,8 +58,11 @@ void jsl_runner__relay_free(struct jsl_runner__relay *relay);
  */
 bool jsl_runner__relay_flush(struct jsl_runner__relay *relay);
 
-/** Reset all connections. Until _resume(), none is accepted, not even by _free(). */
-void jsl_runner__relay_suspend(struct jsl_runner__relay *relay);
+/**
+ * Reset all connections, and return true if there were any. Until _resume(), none is
+ * accepted, not even by _free().
+ */
+bool jsl_runner__relay_suspend(struct jsl_runner__relay *relay);
 void jsl_runner__relay_resume(struct jsl_runner__relay *relay);
 
 /* ---- all relays ---- */
