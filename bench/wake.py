@@ -32,12 +32,14 @@ from fixture.jdks import choose_jdks, java_version
 from fixture.sleep import instances, wait_for_state
 from functions import parse_arguments, timed_ms, verdict
 from functions_systems import Cluster, Server, memory_mb
-from services import SPRING_HEAP_MB, SPRING_PATH, SPRING_WARM_UP_S, spring_jar, upload
+from services import SPRING_HEAP_MB, SPRING_PATH, spring_jar, upload
 
 MB = 1 << 20
 PLAIN, WAKE = "java -jar", "jsl, from an image"
 HEAP = f"-Xmx{SPRING_HEAP_MB}m"
 AOT_SINCE_JDK = 25  # for -XX:AOTCacheOutput
+WARM_UP_S = 180  # while the JIT compiler is still at work, any later rate would be higher
+SLEEPS_PER_ROUND = 5  # single rates vary far more than the effect of a sleep
 APPLICATIONS, MEMORY_MB, CALLS, CALLS_PER_S = 100, 2048, 300, 1
 
 
@@ -151,18 +153,19 @@ def rate(args: argparse.Namespace) -> None:
         expect(not figures["failed"], "requests have failed")
         return figures["rate"]
 
-    measure(SPRING_WARM_UP_S)
+    measure(WARM_UP_S)
     ratios = []
     lab.row("requests a second", "before", "after")
-    for number in range(args.n):
+    for number in range(args.n * SLEEPS_PER_ROUND):
         before = measure(args.i)
         wait_for_state(cluster.fixture, "notes", "sleeping")
         wake(cluster, path)
         after = measure(args.i)
         lab.row(f"sleep {number + 1}", f"{before:.0f}", f"{after:.0f}")
         ratios.append(after / before)
-        measure(2 * args.i)  # so that the next round begins in a steady state
+        measure(args.i)  # so that the next round begins in a steady state
     cluster.close()
+    lab.row("quartiles of after / before", *(f"{lab.percentile(ratios, p):.2f}" for p in (25, 75)))
     verdict("rate after a wake / before", lab.percentile(ratios, 50), 0.95, 1)
 
 
