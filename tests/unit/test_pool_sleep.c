@@ -269,6 +269,26 @@ START_TEST(a_frozen_instance_is_saved_when_the_disk_has_room)
 }
 END_TEST
 
+START_TEST(a_save_leaves_disk_space_for_concurrent_saves)
+{
+	begin_sleepy(10000, 1000);
+	for (uint64_t n = 1; n <= 5; n++) {
+		SETTINGS(n).memory_bytes = 1000 * MB;
+		SETTINGS(n).owner_instances = 2;
+	}
+	put_to_sleep(1, 3);
+	warm(4);
+	warm(5);
+	pass(1000);
+	call(1, 1);
+	call(2, 1);
+	ck_assert_uint_eq(STATS(0).hibernating, 2);
+	pass(SAVE_MS);
+	ck_assert_uint_eq(STOPS(3, NO_DISK), 0);
+	ck_assert_uint_eq(STATS(0).sleeping, 3);
+}
+END_TEST
+
 START_TEST(failed_saves_have_growing_pauses)
 {
 	begin_sleepy(1000, 40);
@@ -475,6 +495,7 @@ SUITE_MAIN("pool_sleep", a_call_wakes_the_sleeping_instance,
 	   a_sleep_has_a_maximum_length, the_number_of_sleepers_is_limited,
 	   the_largest_owner_loses_its_oldest_image,
 	   a_frozen_instance_is_saved_when_the_disk_has_room,
+	   a_save_leaves_disk_space_for_concurrent_saves,
 	   failed_saves_have_growing_pauses, a_wake_waits_for_its_memory,
 	   a_frozen_instance_yields_to_anyone, a_busy_victim_stops_after_its_call,
 	   sleeping_instances_yield_only_if_nothing_else_helps,

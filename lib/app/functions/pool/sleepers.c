@@ -126,11 +126,25 @@ static bool evict(struct jsl_pool *p, struct jsl_pool_instance *i, enum jsl_pool
 	return true;
 }
 
+/*
+ * How much of @free_bytes the image of @i may use. The instance may have grown since its
+ * last measurement. A first save still leaves space for the saves on the other cores,
+ * which would otherwise evict images because of a mere reservation.
+ */
+static uint64_t image_limit(const struct jsl_pool *p, const struct jsl_pool_instance *i,
+			    uint64_t free_bytes)
+{
+	uint64_t most = jsl_max(i->bytes, i->version->settings.memory_bytes);
+
+	if (i->sleep.failed_saves == 0)
+		most = jsl_min(most, jsl_max(2 * i->bytes, free_bytes / p->opts.cores));
+	return jsl_min(most, free_bytes);
+}
+
 void jsl_pool__reserve_disk(struct jsl_pool *p, struct jsl_pool_instance *i)
 {
 	const struct claim claim = {DISK, i->version};
 	uint64_t budget = p->opts.hibernation_bytes, used;
-	uint64_t most = jsl_max(i->bytes, i->version->settings.memory_bytes);
 	/* Compression usually halves an image, so a first save evicts only for that. */
 	uint64_t least = i->sleep.failed_saves == 0 ? i->bytes / 2 : i->bytes;
 
@@ -143,7 +157,7 @@ void jsl_pool__reserve_disk(struct jsl_pool *p, struct jsl_pool_instance *i)
 			return;
 		}
 	}
-	i->sleep.image_bytes = jsl_min(most, i->sleep.image_bytes + (budget - used));
+	i->sleep.image_bytes = image_limit(p, i, i->sleep.image_bytes + (budget - used));
 }
 
 /* Without a @loser, the next plan finds one among those that have just yielded. */
