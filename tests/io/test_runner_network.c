@@ -341,7 +341,7 @@ END_TEST
 /* clang-format off */
 static const char holder[] = HANDLER_WITH(
 	"java.net.Socket kept; long usedNs;",
-	"if (kept == null) {"
+	"Thread.sleep(0); if (kept == null) {"
 	"  kept = new java.net.Socket(\"localhost\","
 	"      Integer.parseInt(x.getRequestURI().getQuery()));"
 	"  usedNs = System.nanoTime();"
