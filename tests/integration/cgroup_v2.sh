@@ -32,7 +32,8 @@ outside() {
 	refuse '^plain: .*/plain.service/jsl-supervisor'
 	expect '^alone: .* version 2, below /sys/fs/cgroup/alone'
 	expect '^alone: ok +trial'
-	expect '^alone: ok +hibernation' # a handler has slept in an image, and has woken
+	# Debian 12 builds this kernel without kcmp, and then a handler must be frozen instead.
+	expect '^alone: (ok +hibernation|absent +hibernation .* only frozen: .* kcmp$)'
 	expect '^alone: /sys/fs/cgroup/alone/jsl-supervisor$'
 	expect '^tests: 100%: Checks: [1-9][0-9]*, Failures: 0, Errors: 0'
 	expect '^shares: 100%: Checks: 1,'

@@ -227,7 +227,8 @@ static enum progress take_suspended(struct jsl_runner__sleep *s,
 		return DONE;
 	case JSL_BOX_OBSTACLE_ACCESS:
 		(void)fail(s, "the worker cannot access the JVM's memory: %s",
-			   jsl_strerror(-m->err));
+			   m->err == ENOSYS ? "the kernel lacks the system call kcmp"
+					    : jsl_strerror(-m->err));
 		return DONE;
 	case JSL_BOX_OBSTACLE_CHILD: return fail(s, "it has a child process");
 	default: return fail(s, "one of its threads did not stop");
