@@ -285,6 +285,23 @@ START_TEST(a_refused_wake_becomes_a_start_elsewhere)
 }
 END_TEST
 
+START_TEST(a_new_sleeper_overrides_an_earlier_refusal)
+{
+	struct jsl_router_call c;
+
+	begin(1);
+	w.refusals[0] = JSL_REFUSAL_NO_ROOM;
+	begin_call(&c);
+	tick();
+	ck_assert_uint_eq(end_call(&c), 1);
+	w.refusals[0] = 0;
+	w.states[0] = SLEEPING; /* after a call from another gateway */
+	w.states[1] = EMPTY;
+	ck_assert_uint_eq(call_after(30), 0);
+	end(1, 1);
+}
+END_TEST
+
 START_TEST(a_sleeper_that_does_not_reply_loses_its_claim)
 {
 	struct jsl_router_call c;
@@ -388,6 +405,7 @@ SUITE_MAIN("router_sleep", a_new_gateway_finds_the_sleeper_and_stays_there,
 	   the_start_after_a_failed_wake_keeps_the_part, a_burst_waits_for_one_wake,
 	   a_known_instance_stays_after_many_joins,
 	   a_refused_wake_becomes_a_start_elsewhere, a_draining_worker_is_not_woken,
+	   a_new_sleeper_overrides_an_earlier_refusal,
 	   a_sleeper_that_does_not_reply_loses_its_claim,
 	   the_part_of_a_minimum_does_not_move, a_hot_version_wakes_before_it_starts,
 	   gateways_agree_on_the_earlier_of_two_instances,

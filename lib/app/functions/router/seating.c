@@ -508,6 +508,9 @@ static void learn_room(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *
 	seat->instances = a->instances;
 	seat->ready = a->ready;
 	seat->healthy = JSL_RULE(W2_HEALTHY) ? a->healthy : a->ready;
+	/* W26. A new sleeper shows that the worker has had room since its refusal. */
+	if (seat->cap == 0 && a->sleeping > seat->sleeping)
+		seat->cap = 1;
 	seat->sleeping = a->sleeping;
 	if (claim_of(s, seat) != claim)
 		s->edition = 0;
