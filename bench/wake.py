@@ -47,7 +47,7 @@ def deploy(cluster: Cluster, name: str, **fields: object) -> str:
     """Returns the path of a call, which has been called once."""
     cluster.ok("PUT", f"/functions/{name}", {
         "archive": upload(cluster, spring_jar()), "server": True, "hibernate": True,
-        "max_instances": 1, "limits": {"memory_mb": SPRING_HEAP_MB}} | fields)
+        "max_instances": 1, "start_ms": 180_000, "limits": {"memory_mb": SPRING_HEAP_MB}} | fields)
     path = f"/fn/{name}{SPRING_PATH}"
     cluster.ok("GET", path)
     return path
