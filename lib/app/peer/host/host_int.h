@@ -194,8 +194,7 @@ void host__stop(const struct jsl_pool_action *a);
 /** The pool has moved the instances of the candidate @from to @to. */
 void host__move_instances(struct host *h, const struct host_version *from,
 			  struct host_version *to);
-/** Tell the pool the memory and the CPU time of @i, or of each instance. */
-void host__measure_instance(const struct host_instance *i, uint64_t now_us);
+/** Tell the pool the memory and the CPU time of each instance. */
 void host__measure(struct host *h, uint64_t now_us);
 void host__free_instances(struct host *h);
 
@@ -235,9 +234,10 @@ uint64_t host__diagnose(struct host *h, uint64_t now_us);
 /* sleep.c */
 void host__hibernate(const struct jsl_pool_action *a);
 void host__wake(uint64_t now_us, const struct jsl_pool_action *a);
-/** The on_asleep and on_awake of an instance. */
-void host__asleep(void *instance, const struct jsl_sleep_info *info);
-void host__awake(void *instance);
+/** Log the event, and tell the pool. The caller then takes its actions. */
+void host__asleep(struct host_instance *i, uint64_t now_us,
+		  const struct jsl_sleep_info *info);
+void host__awake(struct host_instance *i, uint64_t now_us);
 
 /* versions.c */
 /** Begin to follow the catalog. */

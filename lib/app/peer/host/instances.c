@@ -98,7 +98,7 @@ static void on_degraded(void *arg, const char *why)
 
 /* ---- samples ---- */
 
-void host__measure_instance(const struct host_instance *i, uint64_t now_us)
+static void measure(const struct host_instance *i, uint64_t now_us)
 {
 	uint64_t bytes = jsl_instance_memory(i->jvm);
 
@@ -111,7 +111,29 @@ void host__measure_instance(const struct host_instance *i, uint64_t now_us)
 void host__measure(struct host *h, uint64_t now_us)
 {
 	jsl_list_foreach (it, &h->instances)
-		host__measure_instance(host_instance_of(it), now_us);
+		measure(host_instance_of(it), now_us);
+}
+
+/* ---- sleeps (W25) ---- */
+
+static void on_asleep(void *arg, const struct jsl_sleep_info *info)
+{
+	struct host_instance *i = arg;
+	uint64_t now_us = jsl_now_us();
+
+	host__asleep(i, now_us, info);
+	host__act(i->host, now_us);
+}
+
+static void on_awake(void *arg)
+{
+	struct host_instance *i = arg;
+	uint64_t now_us = jsl_now_us();
+
+	host__awake(i, now_us);
+	measure(i, now_us);
+	host__note_activity(i->host, now_us);
+	host__act(i->host, now_us);
 }
 
 /* ---- ends ---- */
@@ -268,7 +290,7 @@ static void on_ready(void *arg)
 			text, NULL);
 	jsl_pool_limit_streams(i->pooled, jsl_instance_max_streams(i->jvm));
 	jsl_pool_ready(i->host->pool, now_us, i->pooled);
-	host__measure_instance(i, now_us);
+	measure(i, now_us);
 	host__act(i->host, now_us);
 }
 
@@ -299,8 +321,8 @@ static int launch(struct host_instance *i)
 	opts.on_log = on_log;
 	opts.on_health = on_health;
 	opts.on_degraded = on_degraded;
-	opts.on_asleep = host__asleep;
-	opts.on_awake = host__awake;
+	opts.on_asleep = on_asleep;
+	opts.on_awake = on_awake;
 	opts.on_end = on_end;
 	r = jsl_instance_new(&i->jvm, i->host->runner, &opts);
 	jsl_spec_free(spec);

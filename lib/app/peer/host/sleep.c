@@ -9,7 +9,6 @@
 #include <stdio.h>
 
 #include "app/peer/host/host_int.h"
-#include "base/clock.h"
 
 #define MB (UINT64_C(1) << 20)
 
@@ -50,20 +49,18 @@ static void note_frozen(struct host_instance *i, const struct jsl_sleep_info *in
 	i->sleep.was_frozen = true;
 }
 
-void host__asleep(void *instance, const struct jsl_sleep_info *info)
+void host__asleep(struct host_instance *i, uint64_t now_us,
+		  const struct jsl_sleep_info *info)
 {
-	struct host_instance *i = instance;
 	struct jsl_pool_sleep sleep = {.image_bytes = info->image_bytes,
 				       .bytes = jsl_instance_memory(i->jvm),
 				       .may_retry = info->may_retry};
-	uint64_t now_us = jsl_now_us();
 
 	if (info->image_bytes > 0)
 		note_sleeping(i, info);
 	else if (!i->sleep.was_frozen)
 		note_frozen(i, info);
 	jsl_pool_asleep(i->host->pool, now_us, i->pooled, &sleep);
-	host__act(i->host, now_us);
 }
 
 void host__wake(uint64_t now_us, const struct jsl_pool_action *a)
@@ -75,10 +72,9 @@ void host__wake(uint64_t now_us, const struct jsl_pool_action *a)
 		jsl_pool_draining(i->host->pool, now_us, i->pooled);
 }
 
-void host__awake(void *instance)
+void host__awake(struct host_instance *i, uint64_t now_us)
 {
-	struct host_instance *i = instance;
-	uint64_t now_us = jsl_now_us(), wake_us = now_us - i->sleep.waking_since_us;
+	uint64_t wake_us = now_us - i->sleep.waking_since_us;
 	char text[32];
 
 	i->sleep = (struct host_sleep){0};
@@ -87,7 +83,4 @@ void host__awake(void *instance)
 			text, NULL);
 	host__count_wake(i->host, wake_us);
 	jsl_pool_awake(i->host->pool, now_us, i->pooled);
-	host__measure_instance(i, now_us);
-	host__note_activity(i->host, now_us);
-	host__act(i->host, now_us);
 }
