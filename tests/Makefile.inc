@@ -66,6 +66,7 @@ system_tests = \
 	tests/integration/api/many_websockets.py \
 	tests/integration/api/owners_mixed.sh \
 	tests/integration/api/profiles_mixed.py \
+	tests/integration/api/wake_mixed.py \
 	tests/integration/servers/rolling_restart.py \
 	tests/integration/services/service_failover.py \
 	tests/integration/streams/stream_faults.py \
