@@ -36,7 +36,7 @@ struct jsl_runner__image_result {
 	/* Only after a successful save: */
 	uint64_t bytes;	       /* the size of the file */
 	uint64_t memory_bytes; /* the size of the pages in it */
-	int ranges;	       /* a sealed memory file of struct jsl_pager_range to drop */
+	int ranges; /* a sealed memory file of struct jsl_pager_range to drop */
 };
 
 /** Called from the loop. @result and its descriptor are borrowed. May free the image. */

@@ -54,11 +54,11 @@ class Caller:
 def run(cluster: Cluster, jdk: Path, collector: str, server: bool) -> None:
     title = f"JDK {java_version(jdk)}, {collector}, {'server' if server else 'handler'}"
     api, dice = cluster.gateway.client, random.Random(title)
+    kind: dict[str, object] = {"server": True} if server else {"handler": "Hoarder"}
     api.ok("PUT", "/functions/hoarder", {
         "source": Path(__file__).with_name("Hoarder.java").read_text(),
         "jvm_options": [f"-XX:+Use{collector}GC"], "hibernate": True, "idle_ms": IDLE_MS,
-        "max_instances": 1, "concurrency": CALLERS,
-        **({"server": True} if server else {"handler": "Hoarder"})})
+        "max_instances": 1, "concurrency": CALLERS} | kind)
     callers = [Caller(api, number) for number in range(CALLERS)]
     random_wakes = 0
     with ThreadPoolExecutor(CALLERS) as threads:
