@@ -49,6 +49,7 @@ def check_backup() -> None:
     shutil.rmtree(cluster.data)
     subprocess.run([*cluster.peers[0].command(), "--restore", str(backup)], check=True)
     cluster.start()
+    same("readiness for functions", 200, new.retry("GET", "/readyz?for=functions").status)
     same("the version of the domain", "2",
          new.retry("GET", "/", Host="shop.test").headers["JSL-Version"])
     same("the grants", ["*.test"], new.expect(200, "GET", "/keys/owner")["domains"])
