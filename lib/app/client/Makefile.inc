@@ -28,7 +28,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/cli/settings.c %D%/cli/settings.h \
 	%D%/commands/backup.c \
 	%D%/commands/commands.h \
-	%D%/commands/deploy.c \
+	%D%/commands/deploy.c %D%/commands/deploy.h \
 	%D%/commands/function_logs.c \
 	%D%/commands/functions.c \
 	%D%/commands/health.c %D%/commands/health.h \
@@ -78,4 +78,6 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/result.c %D%/output/result.h \
 	%D%/output/rollout.c %D%/output/rollout.h \
 	%D%/output/show.c %D%/output/show.h \
-	%D%/output/table.c %D%/output/table.h
+	%D%/output/table.c %D%/output/table.h \
+	%D%/project/file.h \
+	%D%/project/resolve.h

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_PROJECT_RESOLVE_H
+#define JSL_CLIENT_PROJECT_RESOLVE_H
+
+/*
+ * Completes a command line from the jsl.json of the working directory. The result looks
+ * as if the user had typed it, so the commands need no second code path. Functions that
+ * return int return 0, or CLIENT_EXIT_USAGE after an error message.
+ */
+
+#include "app/client/cli/options.h"
+#include "app/client/project/file.h"
+
+/** Start with zeros. It borrows from the @typed line. */
+struct client_resolved {
+	struct client_line line;
+	const struct client_line *typed;
+	struct client_project_file file; /* file.json is NULL if it is not used */
+	/* All local paths in a valid file, as patterns for glob(3), even if some are
+	 * missing. NULL without such a file. */
+	json_t *patterns;
+	json_t *words; /* owns the strings of line.words */
+	char **argv;   /* the memory of line.words and line.args */
+};
+
+#define client_autoresolved __attribute__((cleanup(client_resolved_deinit)))
+
+/**
+ * Resolve a deploy command to "deploy NAME SOURCE...". If @typed has no NAME, this reads
+ * the file and finds its artifact; otherwise r->line equals @typed.
+ */
+int client_resolve_deploy(struct client_resolved *r, const struct client_line *typed);
+
+/** Insert the NAME from the file, if there is a file and the command lacks its NAME. */
+int client_resolve_name(struct client_resolved *r, const struct client_line *typed);
+
+void client_resolved_deinit(struct client_resolved *r);
+
+#endif
