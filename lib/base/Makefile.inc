@@ -49,6 +49,7 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/letter_case.c \
 	%D%/log.c \
 	%D%/map.c \
+	%D%/nearest.c %D%/nearest.h \
 	%D%/reach.c \
 	%D%/siphash.c \
 	%D%/timestamp.c %D%/timestamp.h \
