@@ -258,7 +258,6 @@ wrong --token-file missing run A.java
 printf 'a\nb\n' >token
 wrong --token-file token run A.java
 client 0 --help
-[ "$(wc -l <out)" -le 24 ] || fail "--help does not fit a screen"
 client 0 --version
 
 # No gateway at this address, and URLs that are not HTTP.

@@ -31,24 +31,13 @@
 	(PROGRAM | CLIENT_GRADING | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT | \
 	 CLIENT_RETRIES | CLIENT_ENV_FILE | CLIENT_APPLICATION_LIMITS | CLIENT_FORCE)
 
-static const char overview[] =
-	"Usage: jsl-client [OPTION...] COMMAND\n"
-	"Run Java on a jsl cluster. A SOURCE is a .java file, a folder, a jar or a zip.\n"
-	"\n"
-	"  run | submit SOURCE... [-- ARG]   run a program now, or store it as a job\n"
-	"  test SOURCE... -- DIR | results   run the cases in DIR; print a task's "
-	"results\n"
-	"  show ID | jobs | cancel ID...     print a job's output, list or cancel jobs\n"
-	"  deploy | update | rollback NAME   store, change or restore a function\n"
-	"  call | functions | undeploy NAME  call, list or delete functions\n"
-	"  env | schedule | alias NAME ...   set a function's secrets, times or aliases\n"
-	"  instances | threads NAME          list a function's JVMs, or dump threads\n"
-	"  key NAME | keys | revoke NAME     create or change, list, or delete keys\n"
-	"  status | health | logs [NAME]     print the nodes, their problems, or a log\n"
-	"  voters [...] | lead ID            list or change the voters, or the leader\n"
-	"  backup FILE | mcp | attack [DIR]  save the store, serve agents, test "
-	"sandboxes\n"
-	"  help [COMMAND] | version          describe a command, or print the version\n";
+enum topic { RUN, DEPLOY, INSPECT, ACCESS, OPERATE };
+
+static const char *const topics[] = {
+	[RUN] = "Run programs and jobs",	  [DEPLOY] = "Deploy functions",
+	[INSPECT] = "Call and inspect functions", [ACCESS] = "Manage access",
+	[OPERATE] = "Operate the cluster",
+};
 
 static const char exit_codes[] =
 	"\n"
@@ -103,117 +92,178 @@ static const struct command {
 	int (*run)(const struct client *c, const struct client_line *line);
 	size_t min, max; /* words behind the name */
 	size_t max_args; /* words behind "--" */
-	unsigned groups; /* of options */
+	uint64_t groups; /* of options */
 	const char *form, *wrong, *help;
+	enum topic topic;
+	const char *summary; /* its line in the overview */
+	const char *example; /* without "jsl-client"; a newline separates several */
 } commands[] = {
 	{"run", client_run, 1, ANY, ANY, PROGRAM | CLIENT_CACHE,
 	 " SOURCE... [-- ARG...]", "run needs a file, as in: run Hello.java",
 	 "Run a program, print its output as it comes, and exit as it does. The program\n"
-	 "gets the ARGs, and standard input unless that is a terminal."},
+	 "gets the ARGs, and standard input unless that is a terminal.",
+	 .topic = RUN, .summary = "Run a program and print its output",
+	 .example = "run Hello.java -- Ada"},
 	{"submit", client_submit, 0, ANY, ANY, JOB | CLIENT_CASES | CLIENT_FOLLOW,
 	 " SOURCE... [-- ARG...]", NULL,
-	 "Like run, but store a job and print its ID; with -f, print its output instead."},
+	 "Like run, but store a job and print its ID; with -f, print its output instead.",
+	 .topic = RUN, .summary = "Queue a program as a stored job",
+	 .example = "submit Report.java --label nightly"},
 	{"test", client_test, 0, ANY, 1, JOB,
 	 " SOURCE... -- DIR", "test takes one directory behind --",
 	 "Run the program on each NAME.in below DIR and compare its output with NAME.out.\n"
-	 "Exit with 1 if a case fails. With --function or --junit, DIR is optional."},
+	 "Exit with 1 if a case fails. With --function or --junit, DIR is optional.",
+	 .topic = RUN, .summary = "Run a program against test cases",
+	 .example = "test Sum.java -- cases"},
 	{"show", client_show, 1, 1, 0, READS | CLIENT_REPORT,
 	 " ID", "show takes the ID of one job",
 	 "Print the output of a job as it comes, and exit as its program does.\n"
-	 "The first four or more digits of an ID are enough if no other job has them."},
+	 "The first four or more digits of an ID are enough if no other job has them.",
+	 .topic = RUN, .summary = "Print the output of a job",
+	 .example = "show 3fa9"},
 	{"jobs", client_jobs, 0, 0, 0, SELECTS | CLIENT_LIST | CLIENT_FOLLOW,
 	 "", "jobs takes no arguments; show ID prints one job",
 	 "List the newest 50 jobs. With -f, list all ended jobs in the order of their\n"
-	 "ends, and then each job that ends."},
+	 "ends, and then each job that ends.",
+	 .topic = RUN, .summary = "List jobs",
+	 .example = "jobs --status failed"},
 	{"cancel", client_cancel, 0, ANY, 0, SELECTS,
 	 " [ID...]", "cancel takes the IDs of jobs",
 	 "Cancel the jobs with these IDs, or all that match --label, --function, --key\n"
-	 "and --status (waiting or running). A job that has ended stays as it is."},
+	 "and --status (waiting or running). A job that has ended stays as it is.",
+	 .topic = RUN, .summary = "Cancel jobs",
+	 .example = "cancel --label nightly"},
 	{"deploy", client_deploy, 1, ANY, ANY, DEPLOYMENT,
 	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",
-	 "Store a program, a handler or a task as a function, and print NAME@VERSION."},
+	 "Store a program, a handler or a task as a function, and print NAME@VERSION.",
+	 .topic = DEPLOY, .summary = "Deploy an application, a handler or a task",
+	 .example = "deploy shop target/shop.jar --server --access public"},
 	{"update", client_update, 1, ANY, ANY, DEPLOYMENT | CLIENT_UPDATE,
 	 " NAME [SOURCE...] [-- ARG...]",
 	 "update needs a function, as in: update shop --memory-mb 512",
 	 "Change the code, settings or variables of a function, and keep everything else.\n"
 	 "The change takes effect when a new instance is ready. update accepts all options\n"
-	 "of deploy (see deploy --help), and these:"},
+	 "of deploy (see deploy --help), and these:",
+	 .topic = DEPLOY, .summary = "Change some settings or the code of a function",
+	 .example = "update shop --memory-mb 512"},
 	{"rollback", client_rollback, 1, 2, 0, CLIENT_JSON | CLIENT_FORCE,
 	 " NAME [VERSION]", "rollback takes a function and a version at most: rollback shop 3",
 	 "Store a copy of VERSION as the newest version, and print NAME@VERSION. The\n"
-	 "default is the version before the newest. Variables and aliases do not change."},
+	 "default is the version before the newest. Variables and aliases do not change.",
+	 .topic = DEPLOY, .summary = "Restore an earlier version of a function",
+	 .example = "rollback shop 3"},
 	{"undeploy", client_undeploy, 1, 1, 0, 0,
 	 " NAME", "undeploy takes the name of one function",
-	 "Delete a function with all its versions."},
+	 "Delete a function with all its versions.",
+	 .topic = DEPLOY, .summary = "Delete a function",
+	 .example = "undeploy shop"},
 	{"call", client_call, 1, 1, 0, 0,
 	 " NAME[@VERSION]", "call takes one name, as in: echo 100 | jsl-client call tax",
 	 "Call a function, print its output and exit as it does. The function gets\n"
-	 "standard input unless that is a terminal."},
+	 "standard input unless that is a terminal.",
+	 .topic = INSPECT, .summary = "Call a function",
+	 .example = "call tax"},
 	{"functions", client_functions, 0, 1, 0, READS,
 	 " [NAME]", "functions takes one name at most",
-	 "List the functions, or the versions of one."},
+	 "List the functions, or the versions of one.",
+	 .topic = INSPECT, .summary = "List the functions, or describe one",
+	 .example = "functions shop"},
 	{"env", client_env, 1, ANY, 0, READS | CLIENT_ENV_FILE | CLIENT_DELETE | CLIENT_FORCE,
 	 " NAME [VAR[=VALUE]...]", "env needs a function, as in: env shop DB_PASSWORD",
 	 "Set variables of a function, and print the names of all. A VAR without a VALUE\n"
 	 "gets that of your own environment, so the command line does not show it.\n"
-	 "--env-file reads lines VAR=VALUE from FILE, or from stdin if FILE is -."},
+	 "--env-file reads lines VAR=VALUE from FILE, or from stdin if FILE is -.",
+	 .topic = DEPLOY, .summary = "Set environment variables and secrets",
+	 .example = "env shop LOG_LEVEL=debug DB_PASSWORD"},
 	{"schedule", client_schedule, 1, 2, 0, READS | CLIENT_DELETE,
 	 " NAME [TIMES]",
 	 "schedule takes a function and its times in quotes: schedule report '0 3 * * *'",
 	 "Print or set the times at which a function runs as a job. They are five fields\n"
-	 "as in crontab, in UTC: '30 2 * * mon-fri' is at 2:30 on working days."},
+	 "as in crontab, in UTC: '30 2 * * mon-fri' is at 2:30 on working days.",
+	 .topic = DEPLOY, .summary = "Run a function on a cron schedule",
+	 .example = "schedule report '0 3 * * *'"},
 	{"alias", client_alias, 1, 3, 0, READS | CLIENT_DELETE | CLIENT_FORCE,
 	 " NAME [ALIAS [VERSION]]", "alias must be as in: alias tax prod 3",
-	 "Let NAME@ALIAS stand for a version, or print one alias or all."},
+	 "Let NAME@ALIAS stand for a version, or print one alias or all.",
+	 .topic = DEPLOY, .summary = "Give a name to a version of a function",
+	 .example = "alias shop prod 3"},
 	{"instances", client_instances, 1, 1, 0, READS,
 	 " NAME[@VERSION]", "instances takes the name of one function",
-	 "List the instances of a function, with their state, age, memory and calls."},
+	 "List the instances of a function, with their state, age, memory and calls.",
+	 .topic = INSPECT, .summary = "List the instances of a function",
+	 .example = "instances shop"},
 	{"threads", client_threads, 1, 2, 0, READS,
 	 " NAME[@VERSION] [ID]", "threads takes a function and an instance at most: threads shop 2-17",
 	 "Print a thread dump of each instance of a function, or of the instance ID.\n"
-	 "Exit with 1 if there is no dump."},
+	 "Exit with 1 if there is no dump.",
+	 .topic = INSPECT, .summary = "Print thread dumps of a function",
+	 .example = "threads shop"},
 	{"results", client_results, 1, 1, 0, READS | CLIENT_RESULTS,
 	 " NAME", "results takes the name of one task",
 	 "Print a row for each student of a task: the attempts, and the earliest job with\n"
-	 "the most ok cases. A student gets only its own row."},
+	 "the most ok cases. A student gets only its own row.",
+	 .topic = RUN, .summary = "Print the students' results for a task",
+	 .example = "results homework-1 --csv"},
 	{"key", client_key, 0, 1, 0,
 	 CLIENT_JSON | CLIENT_QUOTA | CLIENT_LIMITS | CLIENT_APPLICATION_LIMITS |
 	 CLIENT_CLASS,
 	 " NAME | --from FILE", "key takes one name, as in: key class-3b --share 20",
-	 "Create a key and print its secret, or change the quotas of a key."},
+	 "Create a key and print its secret, or change the quotas of a key.",
+	 .topic = ACCESS, .summary = "Create an API key, or change its quotas",
+	 .example = "key class-3b --share 20"},
 	{"keys", client_keys, 0, 0, 0, READS,
-	 "", "keys takes no arguments", "List the keys and their quotas."},
+	 "", "keys takes no arguments", "List the keys and their quotas.",
+	 .topic = ACCESS, .summary = "List the API keys",
+	 .example = "keys --json"},
 	{"revoke", client_revoke, 1, 1, 0, 0,
 	 " NAME", "revoke takes the name of one key",
-	 "Delete a key, and cancel its unfinished jobs."},
+	 "Delete a key, and cancel its unfinished jobs.",
+	 .topic = ACCESS, .summary = "Delete an API key",
+	 .example = "revoke class-3b"},
 	{"mcp", client_mcp, 0, 0, 0,
 	 CLIENT_JDK | CLIENT_LIMITS | CLIENT_WAIT | CLIENT_RETRY,
 	 "", "mcp takes no arguments",
 	 "Serve the Model Context Protocol on standard input and output. An agent that\n"
-	 "starts this command gets the tool run_java. The options apply to each call."},
+	 "starts this command gets the tool run_java. The options apply to each call.",
+	 .topic = RUN, .summary = "Let an AI agent run Java (Model Context Protocol)",
+	 .example = "mcp --wall-ms 10000"},
 	{"status", client_status, 0, 0, 0, CLIENT_JSON,
 	 "", "status takes no arguments",
 	 "Print the leader and the live nodes. Administrators also get the problems of\n"
-	 "the cluster, on standard error."},
+	 "the cluster, on standard error.",
+	 .topic = OPERATE, .summary = "List the nodes",
+	 .example = "status --json"},
 	{"health", client_health, 0, 0, 0, CLIENT_JSON,
 	 "", "health takes no arguments",
 	 "Print ok, degraded or down, and the problems of the cluster. Exit with 0, 1 or\n"
-	 "2 accordingly, and with 125 without an answer."},
+	 "2 accordingly, and with 125 without an answer.",
+	 .topic = OPERATE, .summary = "Check the cluster for problems",
+	 .example = "health --json"},
 	{"backup", client_backup, 1, 1, 0, CLIENT_RETRY,
 	 " FILE", "backup takes one file, or - for standard output",
 	 "Save all jobs, functions, keys and files in FILE, for jsl-peer --restore. A\n"
-	 "failure leaves FILE as it is. With - for FILE, write to standard output."},
+	 "failure leaves FILE as it is. With - for FILE, write to standard output.",
+	 .topic = OPERATE, .summary = "Save all stored data in a file",
+	 .example = "backup jsl.backup"},
 	{"logs", logs, 0, 1, 0, READS | CLIENT_VERBOSE | CLIENT_FOLLOW | CLIENT_LOG,
 	 " [NAME[@VERSION]]", "logs takes the name of one function at most",
-	 "Print the log of the gateway, or the recent output of the function NAME."},
+	 "Print the log of the gateway, or the recent output of the function NAME.",
+	 .topic = INSPECT, .summary = "Print the log of a function or of the gateway",
+	 .example = "logs shop --since 10m --follow"},
 	{"attack", attack, 0, 1, 0, CLIENT_JDK,
 	 " [DIR]", "attack takes one directory at most",
-	 "Test the sandboxes with the hostile programs in DIR, or the installed ones."},
+	 "Test the sandboxes with the hostile programs in DIR, or the installed ones.",
+	 .topic = OPERATE, .summary = "Test the sandboxes with hostile programs",
+	 .example = "attack --jdk 21"},
 	{"voters", voters, 0, 3, 0, 0,
 	 " [add ID [HOST:PORT] | remove ID]", voters_usage,
-	 "Print the voters, or change them."},
-	{"lead", lead, 1, 1, 0, 0, " ID", voters_usage, "Make a voter the leader."},
+	 "Print the voters, or change them.",
+	 .topic = OPERATE, .summary = "List, add or remove voters",
+	 .example = "voters add 4"},
+	{"lead", lead, 1, 1, 0, 0, " ID", voters_usage, "Make a voter the leader.",
+	 .topic = OPERATE, .summary = "Make a voter the leader",
+	 .example = "lead 2"},
 };
 /* clang-format on */
 
@@ -232,9 +282,25 @@ static int unknown(const char *name)
 }
 
 /* The help of update refers to that of deploy, which fills a screen by itself. */
-static unsigned described_groups(const struct command *command)
+static uint64_t described_groups(const struct command *command)
 {
 	return command->run == client_update ? CLIENT_UPDATE : command->groups;
+}
+
+static void print_overview(void)
+{
+	puts("Usage: jsl-client [OPTION...] COMMAND\n"
+	     "Run Java programs and host Java applications on a jsl cluster.");
+	for (enum topic topic = 0; topic < JSL_COUNT(topics); topic++) {
+		printf("\n%s:\n", topics[topic]);
+		for (size_t i = 0; i < JSL_COUNT(commands); i++)
+			if (commands[i].topic == topic)
+				printf("  %-12s%s\n", commands[i].name,
+				       commands[i].summary);
+	}
+	puts("\nGet help:\n"
+	     "  help        Describe a command and its options, as in: help deploy\n"
+	     "  version     Print the version\n");
 }
 
 int client_help(const struct client_line *line)
@@ -247,7 +313,7 @@ int client_help(const struct client_line *line)
 	    strcmp(name, "version") != 0)
 		return unknown(name);
 	if (command == NULL) {
-		fputs(overview, stdout);
+		print_overview();
 		client_options_help(CLIENT_COMMON);
 		fputs(exit_codes, stdout);
 	} else {
@@ -262,12 +328,12 @@ int client_help(const struct client_line *line)
 int client_complete(const struct client_line *line)
 {
 	const struct command *command = line->n_words > 1 ? find(line->words[1]) : NULL;
-	unsigned groups = CLIENT_COMMON | (command != NULL ? command->groups : 0);
+	uint64_t groups = CLIENT_COMMON | (command != NULL ? command->groups : 0);
 
 	if (line->n_words > 1 && strcmp(line->words[1], "FIELD") == 0)
 		client_settings_list();
 	else
-		client_options_list(line->n_words > 1 ? groups : ~0u);
+		client_options_list(line->n_words > 1 ? groups : UINT64_MAX);
 	return client_flush();
 }
 

@@ -965,7 +965,6 @@ class AllCommands(InFolder):
         names = "run submit test show jobs cancel deploy update rollback env alias key mcp results"
         for command in ["", *names.split()]:
             lines = client(f"{command} --help").out.splitlines()
-            self.assertLessEqual(len(lines), 24, command)
             self.assertLessEqual(max(map(len, lines)), 80, command)
 
     def test_run_has_limits_and_abbreviations(self) -> None:

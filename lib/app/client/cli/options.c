@@ -33,7 +33,7 @@ enum kind {
 
 /* clang-format off */
 static const struct row {
-	enum client_group group;
+	uint64_t group;
 	const char *name;
 	enum kind kind;
 	const char *value; /* its name in the help */
@@ -122,6 +122,21 @@ static struct option *list_options(void)
 					     .has_arg = argument_of(&rows[i]),
 					     .val = code_of(&rows[i])};
 	return client_with_abbreviations(options, JSL_COUNT(rows));
+}
+
+/* The short options for getopt_long() (given). */
+static char *list_letters(void)
+{
+	char *letters;
+	size_t len;
+	FILE *file = client_memstream(&letters, &len);
+
+	fputc(':', file);
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++)
+		if (row->letter != 0)
+			fprintf(file, "%c%s", row->letter,
+				argument_of(row) == required_argument ? ":" : "");
+	return client_memstream_close(file, &letters);
 }
 
 /* ---- values ---- */
@@ -269,10 +284,11 @@ static int split_args(int argc, char **argv)
 int client_line_parse(struct client_line *line, int argc, char **argv)
 {
 	jsl_autofree struct option *options = list_options();
+	jsl_autofree char *letters = list_letters();
 	int opt, n = split_args(argc, argv);
 
 	line->options = json_object();
-	while ((opt = getopt_long(n, argv, ":g:n:fh", options, NULL)) != -1) {
+	while ((opt = getopt_long(n, argv, letters, options, NULL)) != -1) {
 		bool answered = client_option(line, "help") != NULL ||
 				client_option(line, "version") != NULL;
 
@@ -308,7 +324,7 @@ json_t *client_option(const struct client_line *line, const char *name)
 	return json_object_get(line->options, name);
 }
 
-const char *client_option_outside(const struct client_line *line, unsigned groups)
+const char *client_option_outside(const struct client_line *line, uint64_t groups)
 {
 	for (size_t i = 0; i < JSL_COUNT(rows); i++)
 		if ((rows[i].group & groups) == 0 &&
@@ -383,13 +399,13 @@ static char *form_of(const struct row *row)
 	return client_format("--%s %s", row->name, row->value);
 }
 
-static bool is_listed(const struct row *row, const char *section, unsigned groups)
+static bool is_listed(const struct row *row, const char *section, uint64_t groups)
 {
 	return (row->group & groups) != 0 && row->section != NULL &&
 	       strcmp(row->section, section) == 0;
 }
 
-static bool begins_section(const struct row *row, unsigned groups)
+static bool begins_section(const struct row *row, uint64_t groups)
 {
 	if (row->section == NULL || (row->group & groups) == 0)
 		return false;
@@ -399,7 +415,7 @@ static bool begins_section(const struct row *row, unsigned groups)
 	return true;
 }
 
-static void print_section(const char *section, unsigned groups)
+static void print_section(const char *section, uint64_t groups)
 {
 	size_t indent = strlen(section) + 1, column = indent;
 
@@ -416,7 +432,7 @@ static void print_section(const char *section, unsigned groups)
 	putchar('\n');
 }
 
-void client_options_help(unsigned groups)
+void client_options_help(uint64_t groups)
 {
 	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
 		jsl_autofree char *form = form_of(row);
@@ -433,7 +449,7 @@ void client_options_help(unsigned groups)
 			print_section(row->section, groups);
 }
 
-void client_options_list(unsigned groups)
+void client_options_list(uint64_t groups)
 {
 	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
 		const char *value = row->words != NULL ? row->words : row->value;

@@ -6,40 +6,39 @@
 
 #include <jansson.h>
 #include <stdbool.h>
+#include <stdint.h>
 
 #include <jsl/job.h>
 
 /** Groups of options. A command accepts all options of a group or none. */
-enum client_group {
-	CLIENT_COMMON = 1 << 0,
-	CLIENT_JDK = 1 << 1,
-	CLIENT_VERBOSE = 1 << 2,
-	CLIENT_FOLLOW = 1 << 3,
-	CLIENT_JSON = 1 << 4,
-	CLIENT_RETRY = 1 << 5,
-	CLIENT_LIMITS = 1 << 6,
-	CLIENT_PROGRAM = 1 << 7,
-	CLIENT_CASES = 1 << 8,
-	CLIENT_QUEUE = 1 << 9,
-	CLIENT_NAMES = 1 << 10,
-	CLIENT_LIST = 1 << 11,
-	CLIENT_QUOTA = 1 << 12,
-	CLIENT_WAIT = 1 << 13,
-	CLIENT_GRADING = 1 << 14,
-	CLIENT_CACHE = 1 << 15,
-	CLIENT_FILTER = 1 << 16,
-	CLIENT_FUNCTION = 1 << 17,
-	CLIENT_RETRIES = 1 << 18,
-	CLIENT_ENV_FILE = 1 << 19,
-	CLIENT_DELETE = 1 << 20,
-	CLIENT_CLASS = 1 << 21,
-	CLIENT_RESULTS = 1 << 22,
-	CLIENT_REPORT = 1 << 23,
-	CLIENT_APPLICATION_LIMITS = 1 << 24,
-	CLIENT_LOG = 1 << 25,
-	CLIENT_FORCE = 1 << 26,
-	CLIENT_UPDATE = 1 << 27,
-};
+#define CLIENT_COMMON		  (UINT64_C(1) << 0)
+#define CLIENT_JDK		  (UINT64_C(1) << 1)
+#define CLIENT_VERBOSE		  (UINT64_C(1) << 2)
+#define CLIENT_FOLLOW		  (UINT64_C(1) << 3)
+#define CLIENT_JSON		  (UINT64_C(1) << 4)
+#define CLIENT_RETRY		  (UINT64_C(1) << 5)
+#define CLIENT_LIMITS		  (UINT64_C(1) << 6)
+#define CLIENT_PROGRAM		  (UINT64_C(1) << 7)
+#define CLIENT_CASES		  (UINT64_C(1) << 8)
+#define CLIENT_QUEUE		  (UINT64_C(1) << 9)
+#define CLIENT_NAMES		  (UINT64_C(1) << 10)
+#define CLIENT_LIST		  (UINT64_C(1) << 11)
+#define CLIENT_QUOTA		  (UINT64_C(1) << 12)
+#define CLIENT_WAIT		  (UINT64_C(1) << 13)
+#define CLIENT_GRADING		  (UINT64_C(1) << 14)
+#define CLIENT_CACHE		  (UINT64_C(1) << 15)
+#define CLIENT_FILTER		  (UINT64_C(1) << 16)
+#define CLIENT_FUNCTION		  (UINT64_C(1) << 17)
+#define CLIENT_RETRIES		  (UINT64_C(1) << 18)
+#define CLIENT_ENV_FILE		  (UINT64_C(1) << 19)
+#define CLIENT_DELETE		  (UINT64_C(1) << 20)
+#define CLIENT_CLASS		  (UINT64_C(1) << 21)
+#define CLIENT_RESULTS		  (UINT64_C(1) << 22)
+#define CLIENT_REPORT		  (UINT64_C(1) << 23)
+#define CLIENT_APPLICATION_LIMITS (UINT64_C(1) << 24)
+#define CLIENT_LOG		  (UINT64_C(1) << 25)
+#define CLIENT_FORCE		  (UINT64_C(1) << 26)
+#define CLIENT_UPDATE		  (UINT64_C(1) << 27)
 
 /** The command line. The words are borrowed from main(). */
 struct client_line {
@@ -66,7 +65,7 @@ bool client_command_deploys(const struct client_line *line);
 json_t *client_option(const struct client_line *line, const char *name);
 
 /** The name of a given option that is in none of @groups; NULL if there is none. */
-const char *client_option_outside(const struct client_line *line, unsigned groups);
+const char *client_option_outside(const struct client_line *line, uint64_t groups);
 
 /** The name of the option that sets @field; NULL if there is none. */
 const char *client_option_of_field(const char *field);
@@ -82,9 +81,9 @@ json_t *client_limit_fields(struct jsl_limits limits);
 int client_limit_set(json_t *limits, const char *text);
 
 /** Print the help for the options of @groups. */
-void client_options_help(unsigned groups);
+void client_options_help(uint64_t groups);
 
 /** Print a line for each option of @groups: its name, and the form of its value. */
-void client_options_list(unsigned groups);
+void client_options_list(uint64_t groups);
 
 #endif
