@@ -34,6 +34,8 @@ AS_IF([! "$PYTHON" -c 'import tomllib' 2>/dev/null],
 PKG_CHECK_MODULES([JANSSON], [jansson >= 2.13])
 PKG_CHECK_MODULES([CURL], [libcurl >= 7.85])
 PKG_CHECK_MODULES([ZIP], [libzip >= 1.7])
+PKG_CHECK_MODULES([EXPAT], [expat >= 2.4])
+PKG_CHECK_MODULES([YAML], [yaml-0.1 >= 0.2])
 PKG_CHECK_MODULES([ZLIB], [zlib >= 1.2.11])
 PKG_CHECK_MODULES([SECCOMP], [libseccomp >= 2.5])
 PKG_CHECK_MODULES([PAGER], [liblz4 >= 1.9 libcrypto >= 3.0])

@@ -8,4 +8,4 @@ EXTRA_DIST += %D%/ktor %D%/libraries %D%/micronaut %D%/quarkus %D%/tomcat %D%/ve
 EXTRA_DIST += %D%/lambda-zip %D%/quiet.py %D%/quiet.sh %D%/smoke.sh %D%/zero_downtime.py
 EXTRA_DIST += %D%/lambda_http.py %D%/lambda_rows.py %D%/lambda_runtime.py %D%/lambdas
 EXTRA_DIST += %D%/custom_domain.mjs %D%/custom_domain.py %D%/mcp %D%/mcp_session.mjs %D%/npm.py \
-	%D%/stream_rows.py
+	%D%/init_rows.py %D%/stream_rows.py

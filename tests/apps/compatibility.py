@@ -14,6 +14,7 @@ import traceback
 from contextlib import ExitStack
 from pathlib import Path
 
+import init_rows
 import lambda_rows
 import library_rows
 import maven
@@ -30,6 +31,7 @@ ROWS: list[Row] = [
     *stream_rows.ROWS,
     *library_rows.ROWS,
     *lambda_rows.ROWS,
+    *init_rows.ROWS,
 ]
 
 

@@ -22,6 +22,7 @@ fuzz_targets = \
 	%D%/fuzz_frame \
 	%D%/fuzz_gateway \
 	%D%/fuzz_http \
+	%D%/fuzz_init \
 	%D%/fuzz_instance \
 	%D%/fuzz_job_request \
 	%D%/fuzz_journal \
@@ -102,6 +103,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_manifest_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_events_SOURCES = %D%/fuzz_events.c $(fuzz_replay)
 %C%_fuzz_events_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_fuzz_init_SOURCES = %D%/fuzz_init.c $(fuzz_replay)
+%C%_fuzz_init_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_form_SOURCES = %D%/fuzz_form.c $(fuzz_replay)
 %C%_fuzz_form_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_frame_SOURCES = %D%/fuzz_frame.c $(fuzz_replay)

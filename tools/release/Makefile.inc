@@ -39,6 +39,7 @@ lint_flags = -std=gnu11 -DHAVE_CONFIG_H -DJSL_PKGDATADIR="x" -DJSL_PKGLIBEXECDIR
 	-I$(abs_top_builddir) -I$(abs_top_builddir)/proto \
 	-Iinclude -Ilib -I. $(EVENT_CFLAGS) $(EVHTTP_CFLAGS) $(PROTOBUF_C_CFLAGS) \
 	$(CRYPTO_CFLAGS) $(JANSSON_CFLAGS) $(CURL_CFLAGS) \
+	$(EXPAT_CFLAGS) $(YAML_CFLAGS) \
 	$(PAGER_CFLAGS) $(SECCOMP_CFLAGS) $(ZIP_CFLAGS) $(ZLIB_CFLAGS) $(CHECK_CFLAGS)
 valgrind: all $(unit_tests) $(sim_tests)
 	$(in_release) UNIT_TESTS='$(unit_tests)' SIM_TESTS='$(sim_tests)' \

@@ -2,9 +2,10 @@
 noinst_LTLIBRARIES += %D%/libjsl-client.la
 
 %C%_libjsl_client_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS) \
-	$(ZIP_CFLAGS)
+	$(EXPAT_CFLAGS) $(YAML_CFLAGS) $(ZIP_CFLAGS)
 %C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la \
-	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS) $(ZIP_LIBS)
+	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS) \
+	$(EXPAT_LIBS) $(YAML_LIBS) $(ZIP_LIBS)
 %C%_libjsl_client_la_SOURCES = \
 	%D%/command.c %D%/command.h \
 	%D%/api/cluster.c %D%/api/cluster.h \
@@ -32,6 +33,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/function_logs.c \
 	%D%/commands/functions.c \
 	%D%/commands/health.c %D%/commands/health.h \
+	%D%/commands/init.c \
 	%D%/commands/instances.c \
 	%D%/commands/jobs.c \
 	%D%/commands/keys.c \
@@ -49,6 +51,17 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/grading/key_name.c %D%/grading/key_name.h \
 	%D%/grading/layout.c %D%/grading/layout.h \
 	%D%/grading/results.c %D%/grading/results.h \
+	%D%/init/build.c %D%/init/build.h \
+	%D%/init/detect.c %D%/init/detect.h \
+	%D%/init/gradle.c %D%/init/gradle.h \
+	%D%/init/lambda.c %D%/init/lambda.h \
+	%D%/init/maven.c %D%/init/maven.h \
+	%D%/init/plan.h \
+	%D%/init/properties.c %D%/init/properties.h \
+	%D%/init/servers.c %D%/init/servers.h \
+	%D%/init/source.c %D%/init/source.h \
+	%D%/init/starter.c %D%/init/starter.h \
+	%D%/init/xml.c %D%/init/xml.h \
 	%D%/input/application.c %D%/input/application.h \
 	%D%/input/archive.c %D%/input/archive.h \
 	%D%/input/attachments.c %D%/input/attachments.h \

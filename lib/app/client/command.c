@@ -133,6 +133,14 @@ static const struct command {
 	 "and --status (waiting or running). A job that has ended stays as it is.",
 	 .topic = RUN, .summary = "Cancel jobs",
 	 .example = "cancel --label nightly"},
+	{"init", client_init, 0, ANY, ANY, DEPLOYMENT & ~READS,
+	 " [NAME [SOURCE...]] [-- ARG...]", NULL,
+	 "Write jsl.json for the Spring Boot, Quarkus, Micronaut or Lambda project in the\n"
+	 "current directory. In an empty directory, also write a small handler. For other\n"
+	 "projects, name the SOURCE to deploy. Settings such as --access are saved in the\n"
+	 "file (see deploy --help), and --force replaces an existing jsl.json.",
+	 .topic = DEPLOY, .summary = "Write jsl.json for a project, or start a new handler",
+	 .example = "init\ninit shop --access public --memory-mb 512"},
 	{"deploy", client_deploy, 1, ANY, ANY, DEPLOYMENT,
 	 " NAME SOURCE... [-- ARG...]",
 	 "deploy needs a name and a file, as in: deploy tax Tax.java",

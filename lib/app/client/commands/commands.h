@@ -14,6 +14,7 @@ int client_run(const struct client *c, const struct client_line *line);
 int client_submit(const struct client *c, const struct client_line *line);
 int client_test(const struct client *c, const struct client_line *line);
 int client_jobs(const struct client *c, const struct client_line *line);
+int client_init(const struct client *c, const struct client_line *line);
 int client_cancel(const struct client *c, const struct client_line *line);
 int client_deploy(const struct client *c, const struct client_line *line);
 int client_update(const struct client *c, const struct client_line *line);

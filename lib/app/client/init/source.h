@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_INIT_SOURCE_H
+#define JSL_CLIENT_INIT_SOURCE_H
+
+/* Reads the text files of a project, and searches its Java and Kotlin code. */
+
+#include <jansson.h>
+#include <stdbool.h>
+
+/**
+ * The text (given) of @path in UTF-8, with Unix line ends and "?" for invalid bytes.
+ * Returns NULL if the file is missing, or after a message if it cannot be read.
+ */
+char *client_source_read(const char *path);
+
+/** Replace the comments in Java, Kotlin or Groovy @code with spaces. */
+void client_source_strip_comments(char *code);
+
+/** Whether one of the shell @patterns, which spaces separate, matches @name. */
+bool client_matches(const char *name, const char *patterns);
+bool client_has_matching_key(json_t *object, const char *patterns);
+
+/** Append the full names of the Lambda handler classes in @code to @handlers. */
+void client_source_find_handlers(const char *code, json_t *handlers);
+
+/** The code of the sources below @dir, without comments, by their paths (given). */
+json_t *client_sources_read(const char *dir);
+
+/** Whether one of these @sources contains @text. */
+bool client_sources_mention(json_t *sources, const char *text);
+
+#endif
