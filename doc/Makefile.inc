@@ -47,7 +47,8 @@ dist_docreference_DATA = \
 	%D%/reference/jobs.md \
 	%D%/reference/lambda.md \
 	%D%/reference/limits.md \
-	%D%/reference/piston.md
+	%D%/reference/piston.md \
+	%D%/reference/project-file.md
 
 docinternalsdir = $(docdir)/internals
 dist_docinternals_DATA = \

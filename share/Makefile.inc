@@ -1,5 +1,8 @@
 # Data that is installed with the programs.
 
+# For editors of jsl.json.
+nodist_pkgdata_DATA = proto/jsl.schema.json
+
 # What `jsl-client attack` sends.
 hostiledir = $(pkgdatadir)/hostile
 install-data-local: install-conf install-completions

@@ -15,6 +15,7 @@ fuzz_targets = \
 	%D%/fuzz_datagram \
 	%D%/fuzz_destination \
 	%D%/fuzz_dotenv \
+	%D%/fuzz_project_file \
 	%D%/fuzz_encoding \
 	%D%/fuzz_events \
 	%D%/fuzz_form \
@@ -97,6 +98,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_destination_SOURCES = %D%/fuzz_destination.c $(fuzz_replay)
 %C%_fuzz_encoding_SOURCES = %D%/fuzz_encoding.c $(fuzz_replay)
 %C%_fuzz_encoding_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+%C%_fuzz_project_file_SOURCES = %D%/fuzz_project_file.c $(fuzz_replay)
+%C%_fuzz_project_file_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_dotenv_SOURCES = %D%/fuzz_dotenv.c $(fuzz_replay)
 %C%_fuzz_dotenv_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_manifest_SOURCES = %D%/fuzz_manifest.c $(fuzz_replay)

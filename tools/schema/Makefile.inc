@@ -2,9 +2,10 @@
 schema_inputs = proto/fields.toml proto/store.proto include/jsl/job.h \
 	%D%/c_text.py %D%/english.py %D%/generate.py %D%/table.py %D%/wire.py \
 	%D%/for_client.py %D%/for_console.py %D%/for_gateway.py %D%/for_manual.py \
-	%D%/for_openapi.py %D%/for_store.py
+	%D%/for_openapi.py %D%/for_project.py %D%/for_store.py
 schema_outputs = proto/fields.gen.h proto/fields.gen.c proto/field_tables.gen.c \
-	proto/options.gen.h proto/settings.gen.h proto/fields.js proto/openapi.json
+	proto/options.gen.h proto/settings.gen.h proto/fields.js proto/openapi.json \
+	proto/project_fields.gen.h proto/jsl.schema.json
 schema_generate = $(PYTHON) -B $(srcdir)/%D%/generate.py $(srcdir)
 
 BUILT_SOURCES += $(schema_outputs)

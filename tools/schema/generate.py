@@ -10,6 +10,7 @@ import for_console
 import for_gateway
 import for_manual
 import for_openapi
+import for_project
 import for_store
 import table
 import wire
@@ -20,6 +21,8 @@ GENERATED = {
     "field_tables.gen.c": for_gateway.source,
     "options.gen.h": for_client.rows,
     "settings.gen.h": for_client.settings,
+    "project_fields.gen.h": for_project.rows,
+    "jsl.schema.json": for_project.schema,
     "fields.js": for_console.module,
 }
 # These complete a file of the source tree.

@@ -82,6 +82,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/mcp/run.c \
 	%D%/mcp/server.c %D%/mcp/server.h \
 	%D%/mcp/tool.c \
+	%D%/output/changes.c %D%/output/changes.h \
 	%D%/output/deployment.c %D%/output/deployment.h \
 	%D%/output/difference.c %D%/output/difference.h \
 	%D%/output/junit_xml.c %D%/output/junit_xml.h \
@@ -92,5 +93,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/rollout.c %D%/output/rollout.h \
 	%D%/output/show.c %D%/output/show.h \
 	%D%/output/table.c %D%/output/table.h \
-	%D%/project/file.h \
-	%D%/project/resolve.h
+	%D%/project/fields.c %D%/project/fields.h \
+	%D%/project/file.c %D%/project/file.h \
+	%D%/project/paths.c %D%/project/paths.h \
+	%D%/project/resolve.c %D%/project/resolve.h

@@ -18,6 +18,7 @@
 #include "app/client/output/outputs.h"
 #include "app/client/output/report.h"
 #include "app/client/output/show.h"
+#include "app/client/project/resolve.h"
 #include "base/util.h"
 
 #define ANY	SIZE_MAX
@@ -61,6 +62,9 @@ static int logs(const struct client *c, const struct client_line *line)
 	}
 	if (is_function)
 		return client_function_logs(c, line);
+	if (client_in_project())
+		client_complain(
+			"this is the gateway's log; for a function, use: logs NAME");
 	return client_logs(c, client_option(line, "verbose") != NULL,
 			   client_option(line, "follow") != NULL);
 }
@@ -141,10 +145,10 @@ static const struct command {
 	 "file (see deploy --help), and --force replaces an existing jsl.json.",
 	 .topic = DEPLOY, .summary = "Write jsl.json for a project, or start a new handler",
 	 .example = "init\ninit shop --access public --memory-mb 512"},
-	{"deploy", client_deploy, 1, ANY, ANY, DEPLOYMENT,
-	 " NAME SOURCE... [-- ARG...]",
-	 "deploy needs a name and a file, as in: deploy tax Tax.java",
-	 "Store a program, a handler or a task as a function, and print NAME@VERSION.",
+	{"deploy", client_deploy, 0, ANY, ANY, DEPLOYMENT,
+	 " [NAME SOURCE...] [-- ARG...]", NULL,
+	 "Store a program, a handler or a task as a function, and print NAME@VERSION.\n"
+	 "Without a NAME, deploy the project in ./jsl.json; options override its fields.",
 	 .topic = DEPLOY, .summary = "Deploy an application, a handler or a task",
 	 .example = "deploy shop target/shop.jar --server --access public"},
 	{"update", client_update, 1, ANY, ANY, DEPLOYMENT | CLIENT_UPDATE,
@@ -356,7 +360,7 @@ static int run_with_report(const struct command *command, struct client c,
 	return client_report_close(&report, command->run(&c, line));
 }
 
-int client_command(const struct client *c, const struct client_line *line)
+static int dispatch(const struct client *c, const struct client_line *line)
 {
 	const struct command *command;
 	const char *option;
@@ -380,4 +384,13 @@ int client_command(const struct client *c, const struct client_line *line)
 	if (client_option(line, "junit-xml") != NULL)
 		return run_with_report(command, *c, line);
 	return command->run(c, line);
+}
+
+int client_command(const struct client *c, const struct client_line *line)
+{
+	client_autoresolved struct client_resolved resolved = {0};
+
+	if (client_resolve_name(&resolved, line) != 0)
+		return CLIENT_EXIT_USAGE;
+	return dispatch(c, &resolved.line);
 }

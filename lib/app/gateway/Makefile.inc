@@ -111,7 +111,7 @@ CLEANFILES += %D%/page_files.c
 EXTRA_DIST += %D%/embed.sh %D%/openapi.in.json $(page_files)
 
 proto/openapi.json: %D%/openapi.in.json
-%D%/page_files.c: %D%/embed.sh proto/openapi.json proto/fields.js \
+%D%/page_files.c: %D%/embed.sh proto/openapi.json proto/jsl.schema.json proto/fields.js \
 		$(page_files) $(wildcard $(page_folder)/. $(page_folder)/*/.)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
 		$(SHELL) $(srcdir)/%D%/embed.sh $(page_folder) proto >$@.tmp && mv $@.tmp $@

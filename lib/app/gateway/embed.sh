@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # usage: embed.sh PAGE GENERATED
-# Prints the C source of jsl_page_files (page.h), with the folder PAGE, and with openapi.json and
+# Prints the C source of jsl_page_files (page.h), with the folder PAGE, and with the schemas and
 # fields.js of the folder GENERATED. The page's markup and style become one file each, and each
 # script stays a file of its own. The output depends only on the names and contents of the files, so
 # the build is reproducible.
@@ -49,6 +49,7 @@ entry / 'text/html; charset=utf-8' "$tmp/html"
 entry /ui.css 'text/css; charset=utf-8' "$tmp/css"
 entry /ui.js "$script" ui.js
 entry /openapi.json application/json "$generated/openapi.json"
+entry /jsl.schema.json application/json "$generated/jsl.schema.json"
 entry /ui/fields.js "$script" "$generated/fields.js"
 for file in *.js */*.js; do
 	[ "$file" = ui.js ] || entry "/ui/$file" "$script" "$file"

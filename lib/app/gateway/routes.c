@@ -100,6 +100,8 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/about", JSL_HTTP_KEYS, .api = jsl_api_about},
 	{JSL_HTTP_GET, "/history", JSL_HTTP_KEYS, .api = jsl_api_history},
 	{JSL_HTTP_GET, "/openapi.json", JSL_HTTP_PUBLIC, .api = jsl_api_openapi},
+	{JSL_HTTP_GET, "/jsl.schema.json", JSL_HTTP_PUBLIC,
+	 .api = jsl_api_project_schema},
 	{JSL_HTTP_GET, "/cluster-info", JSL_HTTP_KEYS, .fn = jsl_api_cluster_info},
 	{JSL_HTTP_GET, "/voters", JSL_HTTP_KEYS, .fn = jsl_api_voters},
 	{JSL_HTTP_POST, "/voters", JSL_HTTP_ADMINS, .fn = jsl_api_voters},

@@ -19,12 +19,26 @@
 #include "app/client/base/print.h"
 #include "app/client/cli/settings.h"
 #include "app/client/commands/commands.h"
+#include "app/client/commands/deploy.h"
 #include "app/client/input/body.h"
 #include "app/client/input/env.h"
+#include "app/client/output/changes.h"
 #include "app/client/output/deployment.h"
 #include "base/cleanup.h"
 
 #define SLOW_START_S 3 /* from this startup time on, deploy suggests hibernation */
+
+/* A deployment that replaces the whole version. All members are borrowed. */
+struct replacement {
+	const struct client_resolved *resolved;
+	const char *path;     /* of the function */
+	const json_t *before; /* its description; NULL if it is new or unknown */
+};
+
+static bool uses_project_file(const struct replacement *replacement)
+{
+	return replacement != NULL && replacement->resolved->file.json != NULL;
+}
 
 static bool has(const json_t *request, const char *field)
 {
@@ -101,9 +115,26 @@ static int refuse_old_gateway(const struct client *c, const char *action,
 	return CLIENT_EXIT_CLUSTER;
 }
 
+/* Returns false if the changes are unknown, or another deployment has followed. */
+static bool print_changes(const struct client *c, const struct replacement *replacement,
+			  const json_t *request, const json_t *function)
+{
+	json_auto_t *after = uses_project_file(replacement)
+				     ? client_try_get(c, replacement->path)
+				     : NULL;
+
+	if (after == NULL || !has(after, "request") ||
+	    !json_equal(json_object_get(after, "version"),
+			json_object_get(function, "version")))
+		return false;
+	client_changes_print(replacement->before, after, request);
+	return true;
+}
+
 static int print_outcome(const struct client_rollout *rollout, const json_t *request,
 			 const struct client_reply *reply,
-			 const struct client_project *project)
+			 const struct client_project *project,
+			 const struct replacement *replacement)
 {
 	json_auto_t *function = NULL;
 
@@ -112,14 +143,15 @@ static int print_outcome(const struct client_rollout *rollout, const json_t *req
 	function = client_answer(rollout->client, reply, rollout->name, "version");
 	if (function == NULL)
 		return CLIENT_EXIT_CLUSTER;
-	return client_deployment_print(rollout->client, request, function,
-				       reply->status == 201);
+	if (!rollout->client->json &&
+	    !print_changes(rollout->client, replacement, request, function))
+		client_deployment_print_effect(request, function, reply->status == 201);
+	return client_deployment_print(rollout->client, request, function);
 }
 
 /* Only the response shows whether the code needs --handler. */
-static void print_lost_handler(const json_t *replaced, const struct client_reply *reply)
+static void print_lost_handler(const json_t *replaced, const json_t *function)
 {
-	json_auto_t *function = client_reply_json(reply);
 	const char *handler = client_string(replaced, "handler", NULL);
 
 	if (handler != NULL &&
@@ -127,6 +159,16 @@ static void print_lost_handler(const json_t *replaced, const struct client_reply
 		client_complain(
 			"%s is now a program; the previous version had --handler %s",
 			client_string(function, "name", ""), handler);
+}
+
+static void explain_replacement(const struct replacement *replacement,
+				const struct client_reply *reply)
+{
+	json_auto_t *response = client_reply_json(reply);
+
+	print_lost_handler(json_object_get(replacement->before, "request"), response);
+	client_resolved_explain(replacement->resolved,
+				client_string(response, "detail", ""));
 }
 
 /* The startup time of a new version is the age of its instance. 0: it is unknown. */
@@ -142,9 +184,12 @@ static long long get_start_s(const struct client *c, const char *name, json_int_
 
 /* For a version that scales to zero. A gateway without hibernation omits the field. */
 static void suggest_hibernation(const struct client *c, const char *name,
-				const json_t *request, const struct client_reply *reply)
+				const json_t *request, const struct client_reply *reply,
+				bool uses_file)
 {
 	json_auto_t *function = client_reply_json(reply);
+	jsl_autofree char *command =
+		client_format("use: jsl-client update %s --hibernate", name);
 	long long start_s;
 
 	if (c->json || reply->status != 201 || has(request, "hibernate") ||
@@ -155,13 +200,15 @@ static void suggest_hibernation(const struct client *c, const char *name,
 			      json_integer_value(json_object_get(function, "version")));
 	if (start_s >= SLOW_START_S)
 		client_complain("%s took %lld s to start; to avoid that wait after idle "
-				"periods, use: jsl-client update %s --hibernate",
-				name, start_s, name);
+				"periods, %s",
+				name, start_s,
+				uses_file ? "add \"hibernate\": true to jsl.json"
+					  : command);
 }
 
-/* @replaced has the fields of the version that a PUT replaces, or is NULL. */
+/* @replacement is NULL if the request changes only what it names. */
 static int store(const struct client *c, const char *method, const char *name,
-		 struct client_body *body, const json_t *replaced)
+		 struct client_body *body, const struct replacement *replacement)
 {
 	client_autorollout struct client_rollout rollout = {
 		.client = c, .name = name, .hint = hint_for(body->json)};
@@ -178,10 +225,12 @@ static int store(const struct client *c, const char *method, const char *name,
 	if (reply.status == 405 && strcmp(method, "PATCH") == 0)
 		return refuse_old_gateway(c, "change single settings",
 					  "use deploy with the code and all options");
-	r = print_outcome(&rollout, body->json, &reply, &body->project);
-	print_lost_handler(replaced, &reply);
+	r = print_outcome(&rollout, body->json, &reply, &body->project, replacement);
+	if (replacement != NULL)
+		explain_replacement(replacement, &reply);
 	if (strcmp(method, "PUT") == 0 && client_now_s() - sent_s >= SLOW_START_S)
-		suggest_hibernation(c, name, body->json, &reply);
+		suggest_hibernation(c, name, body->json, &reply,
+				    uses_project_file(replacement));
 	if (reply.status == 422)
 		client_archive_explain(&body->archive);
 	return r;
@@ -276,26 +325,32 @@ static bool confirm_end_of_server(const char *name)
 	return strcasecmp(answer, "y\n") == 0 || strcasecmp(answer, "yes\n") == 0;
 }
 
-static int replace_version(const struct client *c, const char *name, const char *path,
-			   struct client_body *body, const json_t *fields)
+static int replace_version(const struct client *c, const struct client_resolved *resolved,
+			   const char *path, struct client_body *body,
+			   const json_t *fields)
 {
 	json_auto_t *function = client_try_get(c, path);
+	const struct replacement replacement = {resolved, path, function};
+	const char *name = resolved->line.words[1];
 	const json_t *replaced = json_object_get(function, "request");
 	bool ends_server = json_is_true(json_object_get(replaced, "server")) &&
-			   !has(fields, "server") && !has(fields, "handler");
+			   !has(fields, "server") && !has(fields, "handler") &&
+			   !has(resolved->file.json, "server");
 
-	if (client_settings_print_resets(replaced, fields) > 0)
+	if (!uses_project_file(&replacement) &&
+	    client_settings_print_resets(replaced, fields) > 0)
 		client_complain(
 			"to keep the settings of %s, use update instead of deploy", name);
 	if (ends_server && !confirm_end_of_server(name)) {
 		client_complain("%s is unchanged", name);
 		return EXIT_FAILURE;
 	}
-	return store(c, "PUT", name, body, replaced);
+	return store(c, "PUT", name, body, &replacement);
 }
 
-int client_deploy(const struct client *c, const struct client_line *line)
+static int deploy(const struct client *c, const struct client_resolved *resolved)
 {
+	const struct client_line *line = &resolved->line;
 	const char *name = line->words[1];
 	client_autobody struct client_body body = {0};
 	jsl_autofree char *path = client_path("/functions/", name, "");
@@ -306,14 +361,33 @@ int client_deploy(const struct client *c, const struct client_line *line)
 	fields = all_fields(&body, line);
 	/* The tests of a task make a complete version, even without a solution. */
 	if (has_code(&body) || has(fields, "cases") || has(fields, "support"))
-		return replace_version(c, name, path, &body, fields);
+		return replace_version(c, resolved, path, &body, fields);
 	if (client_has_version_settings(fields))
 		return store(c, "PATCH", name, &body, NULL);
 	if (client_has_shared_settings(fields))
 		return store(c, "PUT", name, &body, NULL);
 	client_complain("deploy needs a file behind the name, as in: deploy %s Tax.java",
 			name);
+	if (client_in_project())
+		client_complain("to deploy the project in jsl.json, leave out the name");
 	return CLIENT_EXIT_USAGE;
+}
+
+int client_deploy_once(const struct client *c, const struct client_resolved *resolved)
+{
+	struct client with_jdk = *c;
+
+	with_jdk.jdk = client_string(resolved->line.options, "jdk", NULL);
+	return deploy(&with_jdk, resolved);
+}
+
+int client_deploy(const struct client *c, const struct client_line *line)
+{
+	client_autoresolved struct client_resolved resolved = {0};
+
+	if (client_resolve_deploy(&resolved, line) != 0)
+		return CLIENT_EXIT_USAGE;
+	return client_deploy_once(c, &resolved);
 }
 
 /* ---- rollback ---- */
@@ -337,7 +411,7 @@ int client_rollback(const struct client *c, const struct client_line *line)
 		    &reply);
 	if (client_lacks_route(&reply))
 		return refuse_old_gateway(c, "roll back", "deploy the older code again");
-	r = print_outcome(&rollout, body, &reply, NULL);
+	r = print_outcome(&rollout, body, &reply, NULL, NULL);
 	if (client_in_doubt(&reply))
 		client_complain(
 			"before you try again, check whether the rollback has added "

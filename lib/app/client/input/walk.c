@@ -145,16 +145,22 @@ int client_walk_all(const struct client_walk *walk, const char *dir)
 	return walk_top(walk, dir, is_child);
 }
 
+bool client_is_below(const char *real_dir, const char *real)
+{
+	size_t len = strlen(real_dir);
+
+	return len == 1 || (strncmp(real, real_dir, len) == 0 &&
+			    (real[len] == '/' || real[len] == '\0'));
+}
+
 char *client_resolve_inside(const char *dir, const char *real_dir, const char *path)
 {
 	jsl_autofree char *real = realpath(path, NULL);
-	size_t len = strlen(real_dir);
 	struct stat st;
 
 	if (real == NULL || stat(real, &st) != 0)
 		client_complain("%s is left out: %s", path, jsl_strerror(-errno));
-	else if (len > 1 && (strncmp(real, real_dir, len) != 0 ||
-			     (real[len] != '/' && real[len] != '\0')))
+	else if (!client_is_below(real_dir, real))
 		client_complain("%s is left out: the link leads out of %s", path, dir);
 	else if (!S_ISREG(st.st_mode) && !S_ISDIR(st.st_mode))
 		client_complain("%s is left out: it is no regular file", path);

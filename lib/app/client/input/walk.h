@@ -8,6 +8,7 @@
  * archives.
  */
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #define CLIENT_WALK_SKIP 1
@@ -35,6 +36,9 @@ int client_walk(const struct client_walk *walk, const char *dir);
 
 /** The same, including hidden names. */
 int client_walk_all(const struct client_walk *walk, const char *dir);
+
+/** Whether @real is @real_dir or lies inside it. Both are results of realpath(). */
+bool client_is_below(const char *real_dir, const char *real);
 
 /**
  * Returns @path without links (given) if it is a file or folder inside @dir, whose own

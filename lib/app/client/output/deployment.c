@@ -16,45 +16,81 @@
 #include "base/cleanup.h"
 
 /* @host may be followed by "=ALIAS". It shares the scheme and the port of the gateway. */
-static void print_host(const struct client *c, const char *host)
+static json_t *url_of_host(const struct client *c, const char *host)
 {
 	CURLU *url = curl_url();
 	char *scheme = NULL, *port = NULL;
+	json_t *text = NULL;
 
 	if (host != NULL &&
 	    curl_url_set(url, CURLUPART_URL, c->gateway, CURLU_GUESS_SCHEME) ==
 		    CURLUE_OK &&
 	    curl_url_get(url, CURLUPART_SCHEME, &scheme, 0) == CURLUE_OK) {
-		const char *alias = strchr(host, '=');
-
 		(void)curl_url_get(url, CURLUPART_PORT, &port, 0);
-		client_complain("%s%s at %s://%.*s%s%s/",
-				alias != NULL ? "and its alias " : "and",
-				alias != NULL ? alias + 1 : "", scheme,
-				(int)strcspn(host, "="), host, port != NULL ? ":" : "",
-				port != NULL ? port : "");
+		text = json_sprintf("%s://%.*s%s%s/", scheme, (int)strcspn(host, "="),
+				    host, port != NULL ? ":" : "",
+				    port != NULL ? port : "");
 	}
 	curl_free(port);
 	curl_free(scheme);
 	curl_url_cleanup(url);
+	return text;
 }
 
-/* Says where a handler or a server answers. A program is mostly called through `call`. */
-static void print_address(const struct client *c, const json_t *function)
+/* Host names come first, because cookies and absolute links do not work below /fn/. */
+json_t *client_function_urls(const struct client *c, const json_t *function)
 {
 	const char *path = client_string(function, "path", NULL);
 	const json_t *domains = json_object_get(function, "domains");
 	size_t len = strlen(c->gateway);
+	json_t *urls = json_array();
 
 	if (path == NULL ||
 	    strcmp(client_string(function, "kind", "program"), "program") == 0)
-		return;
+		return urls;
+	json_array_append_new(urls,
+			      url_of_host(c, client_string(function, "host", NULL)));
+	for (size_t i = 0; i < json_array_size(domains); i++) {
+		const char *domain = json_string_value(json_array_get(domains, i));
+
+		if (domain != NULL && strchr(domain, '=') == NULL)
+			json_array_append_new(urls, url_of_host(c, domain));
+	}
 	while (len > 0 && c->gateway[len - 1] == '/')
 		len--;
-	client_complain("it answers at %.*s%s", (int)len, c->gateway, path);
-	print_host(c, client_string(function, "host", NULL));
+	json_array_append_new(urls, json_sprintf("%.*s%s", (int)len, c->gateway, path));
+	return urls;
+}
+
+static void print_alias_url(const struct client *c, const char *domain)
+{
+	const char *alias = domain != NULL ? strchr(domain, '=') : NULL;
+	json_auto_t *url = url_of_host(c, domain);
+
+	if (alias != NULL && url != NULL)
+		client_complain("and its alias %s at %s", alias + 1,
+				json_string_value(url));
+}
+
+static void print_urls(const struct client *c, const json_t *request,
+		       const json_t *function)
+{
+	const json_t *domains = json_object_get(function, "domains");
+	json_auto_t *urls = client_function_urls(c, function);
+
+	if (json_array_size(urls) == 0)
+		return;
+	for (size_t i = 0; i < json_array_size(urls); i++)
+		client_complain("%s at %s", i == 0 ? "it answers" : "and",
+				json_string_value(json_array_get(urls, i)));
 	for (size_t i = 0; i < json_array_size(domains); i++)
-		print_host(c, json_string_value(json_array_get(domains, i)));
+		print_alias_url(c, json_string_value(json_array_get(domains, i)));
+	/* A gateway that accepts a deployment without a token also accepts such calls. */
+	if (c->token != NULL && json_object_get(request, "access") == NULL &&
+	    strcmp(client_string(function, "access", ""), "keys") == 0)
+		client_complain("callers need an API key; to let anyone call it, use: "
+				"jsl-client update %s --access public",
+				client_string(function, "name", ""));
 }
 
 /* Says whether students can read the cases. A gateway of 0.2 does not tell. */
@@ -81,9 +117,20 @@ void client_print_deleted_owner(const json_t *function)
 				name, client_string(function, "key", ""), name);
 }
 
-static void print_effect(const char *name, const json_t *request, const json_t *function,
-			 bool is_new)
+/* NAME@VERSION (given). */
+static char *version_name(const json_t *function)
 {
+	char number[CLIENT_ID_MAX];
+
+	return client_format(
+		"%s@%s", client_string(function, "name", ""),
+		client_id_text(json_object_get(function, "version"), number));
+}
+
+void client_deployment_print_effect(const json_t *request, const json_t *function,
+				    bool is_new)
+{
+	jsl_autofree char *name = version_name(function);
 	const json_t *restored = json_object_get(function, "restored");
 	char number[CLIENT_ID_MAX];
 
@@ -98,22 +145,18 @@ static void print_effect(const char *name, const json_t *request, const json_t *
 }
 
 int client_deployment_print(const struct client *c, const json_t *request,
-			    const json_t *function, bool is_new)
+			    const json_t *function)
 {
-	char number[CLIENT_ID_MAX];
-	jsl_autofree char *name = client_format(
-		"%s@%s", client_string(function, "name", ""),
-		client_id_text(json_object_get(function, "version"), number));
+	jsl_autofree char *name = version_name(function);
 
 	if (c->json) {
 		client_print_json(c, function);
 		return client_flush();
 	}
-	print_effect(name, request, function, is_new);
 	client_print_inline(name, "\n");
 	if (client_flush() != 0)
 		return CLIENT_EXIT_CLUSTER;
-	print_address(c, function);
+	print_urls(c, request, function);
 	print_use_of_cases(request, function);
 	client_print_deleted_owner(function);
 	return 0;

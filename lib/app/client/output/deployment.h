@@ -6,9 +6,19 @@
 
 #include "app/client/output/rollout.h"
 
+/**
+ * The URLs of the newest version of @function, as a list (given) that begins with the
+ * best one for a browser. It is empty for a program, which is mostly used through `call`.
+ */
+json_t *client_function_urls(const struct client *c, const json_t *function);
+
+/** Print a note if @request has restored a version, or has not added one. */
+void client_deployment_print_effect(const json_t *request, const json_t *function,
+				    bool is_new);
+
 /** Print NAME@VERSION of the @function that @request has stored, and notes on stderr. */
 int client_deployment_print(const struct client *c, const json_t *request,
-			    const json_t *function, bool is_new);
+			    const json_t *function);
 
 /**
  * Print why the change has failed. Code that does not compile or start is printed as by

@@ -16,14 +16,14 @@ struct client_resolved {
 	struct client_line line;
 	const struct client_line *typed;
 	struct client_project_file file; /* file.json is NULL if it is not used */
-	/* All local paths in a valid file, as patterns for glob(3), even if some are
-	 * missing. NULL without such a file. */
-	json_t *patterns;
-	json_t *words; /* owns the strings of line.words */
-	char **argv;   /* the memory of line.words and line.args */
+	json_t *words;			 /* collects the strings for @argv */
+	char **argv;			 /* the memory of line.words and line.args */
 };
 
 #define client_autoresolved __attribute__((cleanup(client_resolved_deinit)))
+
+/** Whether the working directory has a jsl.json. */
+bool client_in_project(void);
 
 /**
  * Resolve a deploy command to "deploy NAME SOURCE...". If @typed has no NAME, this reads
@@ -33,6 +33,9 @@ int client_resolve_deploy(struct client_resolved *r, const struct client_line *t
 
 /** Insert the NAME from the file, if there is a file and the command lacks its NAME. */
 int client_resolve_name(struct client_resolved *r, const struct client_line *typed);
+
+/** Name the line of the field that the cluster has refused with the text @detail. */
+void client_resolved_explain(const struct client_resolved *r, const char *detail);
 
 void client_resolved_deinit(struct client_resolved *r);
 

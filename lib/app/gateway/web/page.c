@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Serves the files of the web page, its editor, and openapi.json. A browser revalidates
+ * Serves the files of the web page, its editor, and the schemas. A browser revalidates
  * the page at each use, so it gets the new one right after an upgrade. The path of a
  * request is only compared with known paths, and never reaches the file system.
  */
@@ -103,12 +103,23 @@ void jsl_page_serve(void *arg, struct jsl_http_req *req)
 	jsl_asset_send(asset, req);
 }
 
-void jsl_api_openapi(struct jsl_exchange *x, struct jsl_reader *r)
+static void send_schema(struct jsl_exchange *x, const char *path)
 {
-	const struct jsl_page_file *file = find_file("/openapi.json");
+	const struct jsl_page_file *file = find_file(path);
 
-	(void)r;
 	assert(file != NULL);
 	jsl_http_reply(x->req, 200, file->type, file->data, file->len);
 	jsl_exchange_free(x);
+}
+
+void jsl_api_project_schema(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	(void)r;
+	send_schema(x, "/jsl.schema.json");
+}
+
+void jsl_api_openapi(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	(void)r;
+	send_schema(x, "/openapi.json");
 }

@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The local files of jsl.json; see paths.h. */
+
+#include "config.h"
+
+#include <fnmatch.h>
+#include <glob.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "app/client/base/file.h"
+#include "app/client/base/print.h"
+#include "app/client/input/walk.h"
+#include "app/client/project/paths.h"
+#include "base/cleanup.h"
+#include "base/util.h"
+
+#define SOURCES	      "src/main"
+#define WILDCARDS_MAX 4 /* in one path; with links, each multiplies the work of glob() \
+			 */
+
+/* One path of the file. */
+struct entry {
+	const struct client_project_file *file;
+	const struct client_field *field;
+	const char *location, *path;
+};
+
+/* ---- the project's directory ---- */
+
+bool client_path_is_inside(const char *path)
+{
+	jsl_autofree char *top = realpath(".", NULL);
+	jsl_autofree char *real = realpath(path, NULL);
+	struct stat st;
+
+	return top != NULL && real != NULL && client_is_below(top, real) &&
+	       stat(real, &st) == 0 && (S_ISREG(st.st_mode) || S_ISDIR(st.st_mode));
+}
+
+/* Why @path cannot be searched for, or NULL. */
+static const char *refusal_of(const char *path)
+{
+	jsl_autofree char *framed = client_format("/%s/", path);
+	size_t wildcards = 0;
+
+	for (const char *at = path; *at != '\0'; at++)
+		wildcards += *at == '*';
+	if (*path == '/' || strstr(framed, "/../") != NULL)
+		return "must be a relative path inside the project, without \"..\"";
+	if (strchr(path, '\\') != NULL)
+		return "must have / between its directories";
+	if (wildcards > WILDCARDS_MAX || strstr(path, "**") != NULL)
+		return "has too many wildcards; name a directory instead";
+	return NULL;
+}
+
+static int check_inside(const struct entry *e, const char *path)
+{
+	if (client_path_is_inside(path))
+		return 0;
+	return client_project_file_complain(e->file, e->location,
+					    "%s is not a regular file or directory "
+					    "inside the project; if it is a link, "
+					    "replace it with a copy",
+					    path);
+}
+
+static int check_folder(void *entry, const struct client_folder *f)
+{
+	int r = check_inside(entry, f->path);
+
+	for (size_t i = 0; r == 0 && i < f->n_files; i++) {
+		jsl_autofree char *path = client_format("%s%s", f->path, f->files[i]);
+
+		r = check_inside(entry, path);
+	}
+	return r;
+}
+
+static int check_links(struct entry *e, const char *path)
+{
+	const struct client_walk walk = {.visit = check_folder, .arg = e};
+	/* The libraries of a thin jar are read from this directory. */
+	jsl_autofree char *parent =
+		client_format("%.*s.", (int)(basename(path) - path), path);
+	/* The readers of all other directories skip links that lead out of them. */
+	bool follows_links = strcmp(e->field->name, "jars") == 0 ||
+			     strcmp(e->field->name, "cases") == 0;
+
+	if (check_inside(e, path) != 0 || check_inside(e, parent) != 0)
+		return CLIENT_EXIT_USAGE;
+	return follows_links && client_is_directory(path) ? client_walk(&walk, path) : 0;
+}
+
+/* ---- builds ---- */
+
+static const struct build_tool {
+	const char *file, *build, *rebuild;
+} build_tools[] = {
+	{"mvnw", "./mvnw package", "./mvnw clean package"},
+	{"pom.xml", "mvn package", "mvn clean package"},
+	{"gradlew", "./gradlew build", "./gradlew clean build"},
+	{"build.gradle", "gradle build", "gradle clean build"},
+	{"build.gradle.kts", "gradle build", "gradle clean build"},
+	{NULL, "the build", "a clean build"},
+};
+
+static const struct build_tool *build_tool(void)
+{
+	const struct build_tool *tool = build_tools;
+
+	while (tool->file != NULL && access(tool->file, F_OK) != 0)
+		tool++;
+	return tool;
+}
+
+struct staleness {
+	time_t built_s;
+	char *newer; /* the first source that has changed since then */
+};
+
+static int find_newer(void *arg, const struct client_folder *f)
+{
+	struct staleness *s = arg;
+
+	if (!client_path_is_inside(f->path))
+		return CLIENT_WALK_SKIP;
+	for (size_t i = 0; s->newer == NULL && i < f->n_files; i++) {
+		jsl_autofree char *path = client_format("%s%s", f->path, f->files[i]);
+		struct stat st;
+
+		if (stat(path, &st) == 0 && st.st_mtime > s->built_s)
+			s->newer = jsl_steal(&path);
+	}
+	return s->newer != NULL ? CLIENT_WALK_SKIP : 0;
+}
+
+void client_paths_warn_if_stale(const char *built)
+{
+	struct staleness s = {0};
+	const struct client_walk walk = {.visit = find_newer, .arg = &s};
+	struct stat st;
+
+	if (stat(built, &st) != 0 || !client_is_directory(SOURCES))
+		return;
+	s.built_s = st.st_mtime;
+	(void)client_walk(&walk, SOURCES);
+	if (s.newer != NULL)
+		client_complain(
+			"warning: %s is older than %s; run %s to include the change",
+			built, s.newer, build_tool()->build);
+	free(s.newer);
+}
+
+/* ---- wildcards ---- */
+
+/* @path as a pattern (given) in which only "*" is special. */
+static char *pattern_of(const char *path)
+{
+	char *pattern = client_alloc(2 * strlen(path) + 1), *to = pattern;
+
+	for (; *path != '\0'; path++) {
+		if (*path == '?' || *path == '[')
+			*to++ = '\\';
+		*to++ = *path;
+	}
+	*to = '\0';
+	return pattern;
+}
+
+/* Builds leave these beside the application. They match only a @path that names them. */
+static bool is_by_product(const char *match, const char *path)
+{
+	static const char *const forms[] = {"*-plain.[jw]ar", "*-sources.jar",
+					    "*-javadoc.jar", "*-tests.jar",
+					    "original-*.jar"};
+
+	for (size_t i = 0; i < JSL_COUNT(forms); i++)
+		if (fnmatch(forms[i], basename(match), 0) == 0 &&
+		    fnmatch(forms[i], basename(path), 0) != 0)
+			return true;
+	return false;
+}
+
+/* The list (given) of the files that match @path. */
+static json_t *expand(const char *path)
+{
+	jsl_autofree char *pattern = pattern_of(path);
+	json_t *matches = json_array();
+	glob_t found = {0};
+
+	(void)glob(pattern, 0, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		if (!is_by_product(found.gl_pathv[i], path))
+			json_array_append_new(matches,
+					      json_string_nocheck(found.gl_pathv[i]));
+	globfree(&found);
+	return matches;
+}
+
+/* Two versions of an application must never be deployed together. */
+static int check_matches(const struct entry *e, const json_t *matches)
+{
+	bool is_built = strcmp(e->field->name, "artifact") == 0 &&
+			!client_ends_with(e->path, ".java");
+
+	if (json_array_size(matches) == 0 && is_built)
+		return client_project_file_complain(
+			e->file, e->location,
+			"%s is missing; run %s first, or correct \"%s\"", e->path,
+			build_tool()->build, e->field->name);
+	if (json_array_size(matches) == 0)
+		return client_project_file_complain(e->file, e->location,
+						    "%s is missing; correct \"%s\"",
+						    e->path, e->field->name);
+	if (json_array_size(matches) > 1 &&
+	    (is_built || e->field->type == CLIENT_FIELD_PATH))
+		return client_project_file_complain(
+			e->file, e->location,
+			"%s matches both %s and %s; run %s, or make \"%s\" more specific",
+			e->path, json_string_value(json_array_get(matches, 0)),
+			json_string_value(json_array_get(matches, 1)),
+			build_tool()->rebuild, e->field->name);
+	return 0;
+}
+
+static int add_matches(json_t *paths, struct entry *e)
+{
+	const char *refusal = refusal_of(e->path);
+	json_auto_t *matches = NULL;
+	int r;
+
+	if (refusal != NULL)
+		return client_project_file_complain(e->file, e->location, "%s %s",
+						    e->path, refusal);
+	matches = expand(e->path);
+	r = check_matches(e, matches);
+	for (size_t i = 0; r == 0 && i < json_array_size(matches); i++)
+		r = check_links(e, json_string_value(json_array_get(matches, i)));
+	json_array_extend(paths, matches);
+	return r;
+}
+
+/* ---- fields ---- */
+
+/* Path number @i of @value, which is one path or a list. NULL after the last one. */
+static const char *path_at(const json_t *value, size_t i)
+{
+	return json_string_value(
+		i == 0 && json_is_string(value) ? value : json_array_get(value, i));
+}
+
+json_t *client_paths_find(const struct client_project_file *f,
+			  const struct client_field *field)
+{
+	const json_t *value = client_field_value(field, f->json);
+	json_auto_t *paths = json_array();
+	const char *path;
+
+	for (size_t i = 0; (path = path_at(value, i)) != NULL; i++) {
+		jsl_autofree char *item = client_format("%s[%zu]", field->location, i);
+		struct entry e = {f, field, json_is_array(value) ? item : field->location,
+				  path};
+
+		if (add_matches(paths, &e) != 0)
+			return NULL;
+	}
+	return json_incref(paths);
+}

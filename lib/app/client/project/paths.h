@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_PROJECT_PATHS_H
+#define JSL_CLIENT_PROJECT_PATHS_H
+
+/*
+ * Finds the local files that jsl.json names. The project may be somebody else's, and its
+ * function could publish whatever is uploaded. So no path or link may leave the project's
+ * directory, which is the working directory.
+ */
+
+#include "app/client/project/fields.h"
+
+/** Whether @path is a regular file or a directory inside the project, after all links. */
+bool client_path_is_inside(const char *path);
+
+/** The list (given) of the files that @field names; NULL after an error message. */
+json_t *client_paths_find(const struct client_project_file *f,
+			  const struct client_field *field);
+
+/** Print a warning if a source has changed since the file @built was written. */
+void client_paths_warn_if_stale(const char *built);
+
+#endif
