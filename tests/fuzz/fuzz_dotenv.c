@@ -39,7 +39,8 @@ static void check_round_trip(json_t *env)
 		write_entry(file, name, json_string_value(value));
 	}
 	MUST(fclose(file) == 0);
-	MUST(client_dotenv_parse(again, (struct jsl_bytes){text, len}, &line) == NULL);
+	MUST(client_dotenv_parse(again, NULL, (struct jsl_bytes){text, len}, &line) ==
+	     NULL);
 	MUST(json_equal(env, again));
 	free(text);
 }
@@ -49,7 +50,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	json_auto_t *env = json_object();
 	size_t line = 0;
 
-	if (client_dotenv_parse(env, (struct jsl_bytes){data, size}, &line) == NULL)
+	if (client_dotenv_parse(env, NULL, (struct jsl_bytes){data, size}, &line) == NULL)
 		check_round_trip(env);
 	MUST(line >= 1 && line <= size + 1);
 	return 0;

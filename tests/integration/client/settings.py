@@ -46,6 +46,13 @@ class Variables(InFolder):
             run = client("env f --env-file -", FUNCTION, stdin=data)
             self.assertEqual(run.requests[0].json(), {"env": VARIABLES}, data)
 
+    def test_a_reference_is_stored_literally_with_a_warning(self) -> None:
+        lines = [b"A=SECRET${X}", b"B='${X}'", b'C="\\${X}"', b"D=$X # ${X}", b'E="\n${X}"']
+        run = client("env f --env-file -", FUNCTION, stdin=b"\n".join(lines))
+        self.assertEqual(run.requests[0].json()["env"]["A"], "SECRET${X}")
+        self.assertEqual([n for n in range(7) if f":{n}: ${{...}} is not" in run.err], [1, 5])
+        self.assertNotIn("SECRET", run.err)
+
     def test_deploy(self) -> None:
         Path("t/.env").write_text("A=file\nB=file\n")
         body = client("deploy f A.java --env A=word --env-file t/.env --network db:1 --network "

@@ -18,6 +18,7 @@
 struct reader {
 	char *at;
 	size_t line;
+	bool has_reference; /* the current value has a ${ that a shell would expand */
 };
 
 static void skip_blanks(struct reader *r)
@@ -55,6 +56,7 @@ static struct jsl_bytes read_plain(struct reader *r)
 	for (char *next = r->at; *next != '\0' && *next != '\n'; next++) {
 		if (*next == '#' && strchr(BLANKS, next[-1]) != NULL)
 			break;
+		r->has_reference |= next[0] == '$' && next[1] == '{';
 		if (strchr(BLANKS, *next) == NULL)
 			r->at = next + 1;
 	}
@@ -87,6 +89,7 @@ static bool read_quoted(struct reader *r, struct jsl_bytes *ret_value)
 		if (c == '\0')
 			return false;
 		r->line += c == '\n';
+		r->has_reference |= quote == '"' && c == '$' && *r->at == '{';
 		if (c == '\\' && quote == '"' && unescape(*r->at) != 0)
 			c = unescape(*r->at++);
 		*to++ = c;
@@ -127,10 +130,11 @@ static const char *read_entry(struct reader *r, json_t *env)
 	return NULL;
 }
 
-const char *client_dotenv_parse(json_t *env, struct jsl_bytes text, size_t *ret_line)
+const char *client_dotenv_parse(json_t *env, json_t *unexpanded, struct jsl_bytes text,
+				size_t *ret_line)
 {
 	jsl_autofree char *copy = client_with_unix_lines(text);
-	struct reader r = {copy, 1};
+	struct reader r = {.at = copy, .line = 1};
 	const char *error = NULL;
 
 	*ret_line = 1;
@@ -138,8 +142,12 @@ const char *client_dotenv_parse(json_t *env, struct jsl_bytes text, size_t *ret_
 		return "the file has NUL bytes: save it as UTF-8";
 	while (error == NULL && *r.at != '\0') {
 		*ret_line = r.line;
+		r.has_reference = false;
 		if (!end_line(&r))
 			error = read_entry(&r, env);
+		if (r.has_reference)
+			json_array_append_new(unexpanded,
+					      json_integer((json_int_t)*ret_line));
 	}
 	return error;
 }

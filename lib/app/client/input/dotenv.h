@@ -9,10 +9,12 @@
 #include <jsl/job.h>
 
 /**
- * Add the variables of @text to the object @env.
+ * Add the variables of @text to the object @env. The list @unexpanded, which may be NULL,
+ * gets the line numbers of values with a ${...} that other tools would expand.
  *
  * Returns NULL, or a constant error message about the entry that begins in *@ret_line.
  */
-const char *client_dotenv_parse(json_t *env, struct jsl_bytes text, size_t *ret_line);
+const char *client_dotenv_parse(json_t *env, json_t *unexpanded, struct jsl_bytes text,
+				size_t *ret_line);
 
 #endif

@@ -54,10 +54,17 @@ int client_env_add_removal(json_t *env, const char *name)
 static int add_text(json_t *env, const char *path, struct jsl_bytes text)
 {
 	char *converted = client_decode(&text);
+	json_auto_t *unexpanded = json_array();
 	size_t line;
-	const char *error = client_dotenv_parse(env, text, &line);
+	const char *error = client_dotenv_parse(env, unexpanded, text, &line);
 
 	free(converted);
+	for (size_t i = 0; error == NULL && i < json_array_size(unexpanded); i++)
+		client_complain(
+			"warning: %s:%lld: ${...} is not expanded; write the full "
+			"value, or use single quotes if you mean it literally",
+			path,
+			(long long)json_integer_value(json_array_get(unexpanded, i)));
 	if (error == NULL)
 		return 0;
 	client_complain("%s:%zu: %s", path, line, error);
