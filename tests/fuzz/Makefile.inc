@@ -14,6 +14,7 @@ fuzz_targets = \
 	%D%/fuzz_crontab \
 	%D%/fuzz_datagram \
 	%D%/fuzz_destination \
+	%D%/fuzz_directives \
 	%D%/fuzz_dotenv \
 	%D%/fuzz_project_file \
 	%D%/fuzz_encoding \
@@ -100,6 +101,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_encoding_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_project_file_SOURCES = %D%/fuzz_project_file.c $(fuzz_replay)
 %C%_fuzz_project_file_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_fuzz_directives_SOURCES = %D%/fuzz_directives.c $(fuzz_replay)
+%C%_fuzz_directives_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_dotenv_SOURCES = %D%/fuzz_dotenv.c $(fuzz_replay)
 %C%_fuzz_dotenv_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_manifest_SOURCES = %D%/fuzz_manifest.c $(fuzz_replay)

@@ -68,9 +68,12 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/input/body.c %D%/input/body.h \
 	%D%/input/case_options.c %D%/input/case_options.h \
 	%D%/input/cases.c \
+	%D%/input/dependencies.c %D%/input/dependencies.h \
+	%D%/input/directives.c %D%/input/directives.h \
 	%D%/input/dotenv.c %D%/input/dotenv.h \
 	%D%/input/env.c %D%/input/env.h \
 	%D%/input/manifest.c %D%/input/manifest.h \
+	%D%/input/maven.c %D%/input/maven.h \
 	%D%/input/package.c %D%/input/package.h \
 	%D%/input/project.c %D%/input/project.h \
 	%D%/input/text.c %D%/input/text.h \

@@ -22,6 +22,7 @@
 #define COMPLAINT_MAX 1024
 
 static char complaint[COMPLAINT_MAX];
+static bool is_muted;
 static char *at_interrupt; /* ready to be written */
 
 static void *or_exit(void *memory)
@@ -100,6 +101,11 @@ int client_out_finish(struct client_out *out)
 	return 0;
 }
 
+void client_mute_complaints(bool muted)
+{
+	is_muted = muted;
+}
+
 const char *client_last_complaint(void)
 {
 	return complaint;
@@ -117,6 +123,8 @@ complain(FILE *file, char text[COMPLAINT_MAX], const char *fmt, va_list ap)
 	jsl_credential_mask_keys(text);
 	for (char *at = text; (at = strchr(at, '\n')) != NULL;)
 		*at = ' ';
+	if (is_muted)
+		return;
 	fputs("jsl-client: ", file);
 	client_out_text(&out, text);
 	client_out_text(&out, "\n");

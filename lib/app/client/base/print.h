@@ -40,6 +40,9 @@ int client_usage(const char *what);
 __attribute__((format(printf, 1, 2))) void client_complain_at_interrupt(const char *fmt,
 									...);
 
+/** While @muted, client_complain() only remembers its text. */
+void client_mute_complaints(bool muted);
+
 /** The text of the latest client_complain(), valid until the next one. */
 const char *client_last_complaint(void);
 

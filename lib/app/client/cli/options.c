@@ -68,6 +68,7 @@ static const struct row {
 	{CLIENT_PROGRAM, "file", LIST, "FILE",
 	 .help = "put a file or folder into the working directory"},
 	{CLIENT_PROGRAM, "jar", LIST, "FILE", .section = "Java"},
+	{CLIENT_PROGRAM, "no-deps", FLAG, .help = "do not resolve //DEPS lines with Maven"},
 	{CLIENT_CACHE, "cache", FLAG, .help = "accept the result of an earlier, identical run"},
 	{CLIENT_CASES, "cases", BYTES, "DIR", .help = "run once for each *.in below DIR"},
 	{CLIENT_GRADING, "checker", LIST, "SOURCE", .help = "a program that judges each output"},

@@ -14,6 +14,7 @@
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/input/body.h"
+#include "app/client/input/dependencies.h"
 #include "app/client/input/text.h"
 #include "base/cleanup.h"
 #include "base/utf8.h"
@@ -198,6 +199,8 @@ int client_body_init(struct client_body *b, const struct client_line *line, size
 		r = client_body_add_files(b, b->json, b->project.files);
 	if (r == 0)
 		r = client_body_add_cases(b, line);
+	if (r == 0)
+		r = client_dependencies_attach(b->json, &b->data, &b->project, line);
 	return r;
 }
 

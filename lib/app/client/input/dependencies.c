@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The libraries of //DEPS; see dependencies.h. To Java those lines are comments, and the
+ * program may get its libraries in another way, so most failures are only warnings.
+ */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/input/dependencies.h"
+#include "app/client/input/directives.h"
+#include "app/client/input/maven.h"
+#include "app/client/input/text.h"
+#include "base/cleanup.h"
+
+#define PREFIX "maven/" /* lets an update tell resolved jars from the user's own jars */
+
+static bool starts_with(const char *text, const char *start)
+{
+	return strncmp(text, start, strlen(start)) == 0;
+}
+
+/* ---- the dependencies ---- */
+
+/* @locals has the paths of @sources, unless these are stored in the function. */
+static void read_sources(json_t *dependencies, const json_t *sources,
+			 const json_t *locals)
+{
+	for (size_t i = 0; i < json_array_size(sources); i++) {
+		const json_t *source = json_array_get(sources, i);
+		const char *path = client_string(json_array_get(locals, i), "path",
+						 client_string(source, "name", ""));
+		struct jsl_bytes text = {
+			client_string(source, "text", ""),
+			json_string_length(json_object_get(source, "text"))};
+		char *converted = client_decode(&text);
+
+		client_directives_read(dependencies, path, text);
+		free(converted);
+	}
+}
+
+/* The value (borrowed) that @field will have, also if an update keeps it. */
+static json_t *effective(const json_t *request, const struct client_line *line,
+			 const char *field)
+{
+	json_t *value = json_object_get(request, field);
+
+	return value != NULL ? value : json_object_get(line->kept, field);
+}
+
+/* The worker supplies JUnit, and the parts of two versions do not work together. */
+static void remove_junit(json_t *dependencies)
+{
+	const char *coordinate;
+	json_t *dependency;
+	void *next;
+
+	json_object_foreach_safe(dependencies, next, coordinate, dependency)
+	{
+		if (starts_with(coordinate, "org.junit."))
+			json_object_del(dependencies, coordinate);
+	}
+}
+
+/* A job of a function, and an update without code, use the stored libraries. */
+static bool is_enabled(const struct client_line *line)
+{
+	return client_option(line, "no-deps") == NULL &&
+	       client_option(line, "function") == NULL &&
+	       (!client_command_is(line, "update") || line->n_words > 2);
+}
+
+/* ---- the jars ---- */
+
+/* The items (given) of @jars that do not come from //DEPS. */
+static json_t *own_jars(const json_t *jars)
+{
+	json_t *own = json_array();
+
+	for (size_t i = 0; i < json_array_size(jars); i++)
+		if (!starts_with(client_string(json_array_get(jars, i), "name", ""),
+				 PREFIX))
+			json_array_append(own, json_array_get(jars, i));
+	return own;
+}
+
+static bool has_jar(const json_t *jars, const char *name)
+{
+	for (size_t i = 0; i < json_array_size(jars); i++)
+		if (strcmp(client_string(json_array_get(jars, i), "name", ""), name) == 0)
+			return true;
+	return false;
+}
+
+/* Lists in @paths the libraries that @jars lacks. Returns like client_maven_resolve(). */
+static int resolve(json_t *paths, json_t *dependencies, const json_t *jars)
+{
+	int r = client_maven_resolve(paths, dependencies);
+	size_t total;
+
+	if (r != 0)
+		return r;
+	for (size_t i = json_array_size(paths); i-- > 0;)
+		if (has_jar(jars, basename(json_string_value(json_array_get(paths, i)))))
+			json_array_remove(paths, i);
+	total = json_array_size(jars) + json_array_size(paths);
+	if (total <= JSL_SPEC_FILES_MAX)
+		return 0;
+	client_complain("with //DEPS the program has %zu libraries, and the limit is %d; "
+			"build one jar instead",
+			total, JSL_SPEC_FILES_MAX);
+	return CLIENT_EXIT_USAGE;
+}
+
+static int attach(json_t *jars, struct client_attachments *data, const char *path)
+{
+	jsl_autofree char *name = client_format(PREFIX "%s", basename(path));
+	struct client_place place = {.file = "file"};
+
+	place.object = json_pack("{s:o}", "name", client_file_name(name, strlen(name)));
+	json_array_append_new(jars, place.object);
+	return client_attach_path(data, place, path);
+}
+
+/* A version that lacks its JDBC driver would compile, and replace a working version. */
+static int report_failure(int outcome, const json_t *jars, const struct client_line *line)
+{
+	if (outcome == CLIENT_MAVEN_MISSING) {
+		client_complain(
+			"warning: //DEPS is ignored because mvn is not on the PATH; "
+			"install Maven, or use --jar and --no-deps");
+		return 0;
+	}
+	if (client_command_deploys(line) && json_array_size(jars) == 0) {
+		client_complain(
+			"nothing was stored; fix //DEPS, or ignore it with --no-deps");
+		return CLIENT_EXIT_USAGE;
+	}
+	client_complain("warning: continuing without //DEPS; --no-deps skips Maven");
+	return 0;
+}
+
+int client_dependencies_attach(json_t *request, struct client_attachments *data,
+			       const struct client_project *project,
+			       const struct client_line *line)
+{
+	json_auto_t *jars = own_jars(effective(request, line, "jars"));
+	json_auto_t *dependencies = json_object();
+	json_auto_t *paths = json_array();
+	int r;
+
+	if (!is_enabled(line))
+		return 0;
+	read_sources(dependencies, json_object_get(request, "sources"), project->sources);
+	read_sources(dependencies, effective(request, line, "support"), project->support);
+	read_sources(dependencies, effective(request, line, "checker"), project->checker);
+	if (json_is_true(effective(request, line, "junit")))
+		remove_junit(dependencies);
+	if (json_object_size(dependencies) == 0)
+		return 0;
+	r = resolve(paths, dependencies, jars);
+	if (r != 0)
+		return report_failure(r, jars, line);
+	for (size_t i = 0; r == 0 && i < json_array_size(paths); i++)
+		r = attach(jars, data, json_string_value(json_array_get(paths, i)));
+	if (json_array_size(jars) > 0)
+		json_object_set(request, "jars", jars);
+	return r;
+}
