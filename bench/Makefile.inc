@@ -39,6 +39,7 @@ bench_peers = \
 	%D%/slow_systems.py \
 	%D%/streams.py \
 	%D%/wake.py \
+	%D%/watch.py \
 	%D%/wrk.py
 EXTRA_PROGRAMS = $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
 	$(bench_jobs)
@@ -68,7 +69,7 @@ bench-failover bench-idle bench-members: all $(bench_node)
 bench-append: all $(bench_append)
 bench-dispatch: all $(bench_dispatch)
 bench-files bench-functions bench-grading bench-java bench-junit bench-services bench-streams \
-bench-wake: all
+bench-wake bench-watch: all
 bench-jobs: all $(bench_jobs)
 bench-slow: all tests/integration/netns_hub$(EXEEXT)
 bench-http: all $(bench_http)
@@ -77,7 +78,7 @@ bench-http: BENCH_SCRIPT = cached
 BENCH_SCRIPT = $(@:bench-%=%)
 bench-append bench-dispatch bench-failover bench-files bench-functions bench-grading \
 bench-http bench-idle bench-java bench-jobs bench-junit bench-members bench-services \
-bench-slow bench-streams bench-wake:
+bench-slow bench-streams bench-wake bench-watch:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	$(python_env) python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
@@ -88,4 +89,4 @@ clean-bench:
 
 .PHONY: bench bench-append bench-dispatch bench-failover bench-files bench-functions \
 	bench-grading bench-http bench-idle bench-java bench-jobs bench-junit bench-members \
-	bench-services bench-slow bench-streams bench-wake clean-bench
+	bench-services bench-slow bench-streams bench-wake bench-watch clean-bench

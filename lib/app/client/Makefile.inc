@@ -30,7 +30,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/backup.c \
 	%D%/commands/commands.h \
 	%D%/commands/deploy.c %D%/commands/deploy.h \
-	%D%/commands/function_logs.c \
+	%D%/commands/function_logs.c %D%/commands/function_logs.h \
 	%D%/commands/functions.c \
 	%D%/commands/health.c %D%/commands/health.h \
 	%D%/commands/init.c \
@@ -43,6 +43,8 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
 	%D%/commands/voters.c \
+	%D%/commands/watch.c \
+	%D%/commands/watch_files.c %D%/commands/watch_files.h \
 	%D%/grading/class_keys.c %D%/grading/class_keys.h \
 	%D%/grading/class_list.c %D%/grading/class_list.h \
 	%D%/grading/csv.h \

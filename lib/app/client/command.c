@@ -69,6 +69,13 @@ static int logs(const struct client *c, const struct client_line *line)
 			   client_option(line, "follow") != NULL);
 }
 
+static int deploy(const struct client *c, const struct client_line *line)
+{
+	if (client_option(line, "watch") != NULL)
+		return client_watch(c, line);
+	return client_deploy(c, line);
+}
+
 static int attack(const struct client *c, const struct client_line *line)
 {
 	return client_attack(c, line->n_words == 2 ? line->words[1] : NULL);
@@ -145,7 +152,7 @@ static const struct command {
 	 "file (see deploy --help), and --force replaces an existing jsl.json.",
 	 .topic = DEPLOY, .summary = "Write jsl.json for a project, or start a new handler",
 	 .example = "init\ninit shop --access public --memory-mb 512"},
-	{"deploy", client_deploy, 0, ANY, ANY, DEPLOYMENT,
+	{"deploy", deploy, 0, ANY, ANY, DEPLOYMENT | CLIENT_WATCH,
 	 " [NAME SOURCE...] [-- ARG...]", NULL,
 	 "Store a program, a handler or a task as a function, and print NAME@VERSION.\n"
 	 "Without a NAME, deploy the project in ./jsl.json; options override its fields.",

@@ -39,6 +39,7 @@ struct client {
 	const char *jdk;	      /* NULL: the default one */
 	bool raw;		      /* pass control characters to a terminal */
 	bool json;		      /* print answers as JSON */
+	bool follows_log;	      /* the log will show the startup output */
 	unsigned retry_s;	      /* how long a failed request is repeated */
 	struct client_report *report; /* gets the ended job; NULL without --junit-xml */
 	const char *outputs;	      /* the directory for collected files; NULL: none */

@@ -74,6 +74,7 @@ static const struct row {
 	{CLIENT_GRADING, "checker", LIST, "SOURCE", .help = "a program that judges each output"},
 	{CLIENT_GRADING, "support", LIST, "SOURCE",
 	 .help = "tests or a driver, compiled with the program"},
+	{CLIENT_WATCH, "watch", FLAG, .help = "redeploy on every change, and follow the log"},
 	{CLIENT_UPDATE, "reset", TEXTS, "FIELD",
 	 .help = "restore a default, as in: --reset memory-mb"},
 	{CLIENT_UPDATE, "remove-env", TEXTS, "VAR", .help = "remove an environment variable"},

@@ -39,6 +39,7 @@
 #define CLIENT_LOG		  (UINT64_C(1) << 25)
 #define CLIENT_FORCE		  (UINT64_C(1) << 26)
 #define CLIENT_UPDATE		  (UINT64_C(1) << 27)
+#define CLIENT_WATCH		  (UINT64_C(1) << 36)
 
 /** The command line. The words are borrowed from main(). */
 struct client_line {

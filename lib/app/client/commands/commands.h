@@ -17,6 +17,7 @@ int client_jobs(const struct client *c, const struct client_line *line);
 int client_init(const struct client *c, const struct client_line *line);
 int client_cancel(const struct client *c, const struct client_line *line);
 int client_deploy(const struct client *c, const struct client_line *line);
+int client_watch(const struct client *c, const struct client_line *line);
 int client_update(const struct client *c, const struct client_line *line);
 int client_rollback(const struct client *c, const struct client_line *line);
 int client_call(const struct client *c, const struct client_line *line);

@@ -14,12 +14,13 @@
 #include "app/client/base/print.h"
 #include "app/client/cli/options.h"
 #include "app/client/commands/commands.h"
+#include "app/client/commands/function_logs.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/timestamp.h"
 
-#define PAGE_LINES 1000 /* the most that a gateway sends */
-#define POLL_MS	   500
+#define PAGE_LINES     1000 /* the most that a gateway sends */
+#define POLL_TIMEOUT_S 5
 
 struct selection {
 	const char *name;
@@ -166,9 +167,49 @@ int client_function_logs(const struct client *c, const struct client_line *line)
 		if (!follow && (s.tail >= 0 || !has_more(last)))
 			return 0;
 		if (!has_more(last))
-			(void)poll(NULL, 0, POLL_MS);
+			(void)poll(NULL, 0, CLIENT_LOG_POLL_MS);
 		page = fetch_page(c, &s, last, &retry);
 		json_decref(last);
 	}
 	return CLIENT_EXIT_CLUSTER;
+}
+
+/* ---- following between other work ---- */
+
+/* A function that is created later has a new log, which is read from its start. */
+static json_t *poll_page(struct client_log *log, const struct client *c)
+{
+	jsl_autofree char *query = query_of(&(struct selection){.tail = 0}, log->page);
+	jsl_autofree char *name = client_escape(log->name);
+	jsl_autofree char *path = client_format("/functions/%s%s", name, query);
+	struct client_request req = {.path = path, .timeout_s = POLL_TIMEOUT_S};
+	client_autoreply struct client_reply reply = {0};
+
+	client_send(c, req, NULL, NULL, &reply);
+	if (reply.status / 100 == 4 && reply.status != 404 && reply.status != log->status)
+		(void)client_problem(c, &reply, "cannot follow the log");
+	log->status = reply.status;
+	if (reply.status == 404)
+		return json_object();
+	return reply.status == 200 ? client_reply_json(&reply) : NULL;
+}
+
+int client_log_poll(struct client_log *log, const struct client *c)
+{
+	json_t *page = poll_page(log, c);
+	bool is_first = log->page == NULL;
+
+	log->has_more = has_more(page);
+	if (page == NULL)
+		return 0;
+	json_decref(log->page);
+	log->page = page;
+	warn_of_unreachable(page, &log->unreachable);
+	return is_first ? 0 : print_page(c, page);
+}
+
+void client_log_deinit(struct client_log *log)
+{
+	free(log->name);
+	json_decref(log->page);
 }

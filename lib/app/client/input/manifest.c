@@ -94,6 +94,16 @@ struct client_manifest client_manifest_read(const char *jar)
 	return client_manifest_parse((struct jsl_bytes){text, len > 0 ? (size_t)len : 0});
 }
 
+bool client_jar_is_complete(const char *jar)
+{
+	zip_t *zip = zip_open(jar, ZIP_RDONLY, NULL);
+
+	if (zip == NULL)
+		return false;
+	zip_discard(zip);
+	return true;
+}
+
 void client_manifest_deinit(struct client_manifest *m)
 {
 	json_decref(m->class_path);

@@ -24,6 +24,9 @@ struct client_manifest client_manifest_read(const char *jar);
 
 void client_manifest_deinit(struct client_manifest *m);
 
+/** Whether the regular file @jar has its index, which is written last. */
+bool client_jar_is_complete(const char *jar);
+
 /**
  * Resolve the class path @entry against the directory of the relative path @from. The
  * result (given) has no ".", ".." or empty parts, and is "" for the top directory.

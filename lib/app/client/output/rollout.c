@@ -39,13 +39,15 @@ static void print_output(struct client_rollout *r, const json_t *output)
 
 	if (len == 0)
 		return;
+	r->silent_since_s = client_now_s();
+	if (r->client->follows_log)
+		return;
 	if (r->printed.len == 0)
 		client_complain("%s is starting; its output follows", r->name);
 	client_out_init(&err, stderr, r->client);
 	client_out_write(&err, text, len);
 	(void)client_out_finish(&err);
 	remember(&r->printed, text, len);
-	r->silent_since_s = client_now_s();
 }
 
 static void follow(struct client_rollout *r, const json_t *rollout)
