@@ -23,6 +23,8 @@ data=(--data-dir "$dir/data")
 refused 2 "unknown option '--frobnicate'" "$peer" --frobnicate
 refused 2 "unknown option '--frobnicate'" "$gateway" --frobnicate
 refused 2 "unexpected argument 'x'" "$peer" --config "$conf" --id 1 x
+refused 2 "did you mean --data-dir" "$gateway" --datadir=x
+refused 2 "check takes no value" "$peer" --check=yes
 refused 2 "unknown option '--bogus'" "$peer" foo --bogus
 refused 2 "unknown option '-vx'" "$gateway" foo -vx
 refused 2 "unknown option '--dev'" "$peer" --dev

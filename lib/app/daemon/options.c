@@ -14,6 +14,7 @@
 #include <jsl/api.h>
 
 #include "app/daemon/options.h"
+#include "base/nearest.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
@@ -84,6 +85,26 @@ int options_wrong(const struct program *p, const char *fmt, ...)
 	return 2;
 }
 
+static int refuse_unknown(const struct program *p, const struct option *options,
+			  const char *word)
+{
+	struct jsl_nearest nearest = {0};
+	char name[MESSAGE_MAX];
+
+	/* The value may be a secret. */
+	snprintf(name, sizeof(name), "%.*s", (int)strcspn(word, "="), word);
+	nearest.word = name + strspn(name, "-");
+	for (; options->name != NULL; options++)
+		jsl_nearest_offer(&nearest, options->name);
+	if (nearest.name == NULL)
+		return options_wrong(p, "unknown option '%s'", name);
+	if (nearest.word == name + strlen("--") &&
+	    strcmp(nearest.word, nearest.name) == 0)
+		return options_wrong(p, "%s takes no value", name);
+	return options_wrong(p, "unknown option '%s'; did you mean --%s?", name,
+			     nearest.name);
+}
+
 static int read_id(const char *text, uint64_t *ret_id)
 {
 	char *end;
@@ -152,9 +173,8 @@ int options_parse(const struct program *p, int argc, char **argv, struct options
 			break;
 		if (code == ':')
 			r = options_wrong(p, "a value is missing after '%s'", word);
-		else if (code == '?') /* its value may be a secret */
-			r = options_wrong(p, "unknown option '%.*s'",
-					  (int)strcspn(word, "="), word);
+		else if (code == '?')
+			r = refuse_unknown(p, options, word);
 		else if (code == 'v')
 			o.verbose = true;
 		else if (code != NO_OPTION)
