@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 # Completion for bash of jsl-peer(8), jsl-gateway(8) and jsl-client(1): options, files
 # behind those that take one, and the commands of jsl-client. jsl-client lists its own
-# options. bash-completion loads this file by the name of the program.
+# commands and options. bash-completion loads this file by the name of the program.
 
 _jsl_words() {
 	mapfile -t COMPREPLY < <(compgen -W "$*" -- "$cur")
@@ -23,17 +23,11 @@ _jsl_argument() {
 		_jsl_words "$words"
 		;;
 	FIELD) _jsl_words "$(_jsl_client_list FIELD)" ;;
-	STATUS)
-		_jsl_words waiting running ok failed wrong_answer compile_error compile_limit \
-			exception nonzero_exit signal time_limit memory_limit output_limit \
-			process_limit disk_limit security quarantined expired cancelled internal \
-			checker_error
-		;;
 	esac
 }
 
 # Prints the options of a command of jsl-client, or all of them, with the forms of their values.
-# With FIELD, prints the values of --reset.
+# With COMMAND, prints the commands, and with FIELD the values of --reset.
 _jsl_client_list() {
 	command "${COMP_WORDS[0]/#\~\//$HOME/}" __complete "$@" 2>/dev/null
 }
@@ -65,12 +59,10 @@ _jsl_client_command() {
 }
 
 _jsl_client() {
-	local commands='run submit test show jobs cancel deploy call functions key keys revoke'
-	local command='' words=0 option form
-	local -A values=([-g]=URL [-n]=N)
+	local commands command='' words=0 option form
+	local -A values=()
 
-	commands+=' mcp status health backup logs attack voters lead undeploy help version'
-	commands+=' env schedule alias results update rollback instances threads'
+	commands=$(_jsl_client_list COMMAND | tr '\n' ' ')
 	while read -r option form; do
 		values[$option]=$form
 	done < <(_jsl_client_list)

@@ -38,13 +38,13 @@ done
 
 # Each command of jsl-client has a help of its own, and the manual page has all their options.
 client=$JSL_BIN/jsl-client
-commands=$("$client" --help | grep -oE '(^  |\| )[a-z]+' | tr -d ' |' | LC_ALL=C sort)
+commands=$("$client" --help | grep -oE '^  [a-z]+' | tr -d ' ' | LC_ALL=C sort)
 same "commands" "$commands" "$(completed jsl-client '')"
 same "jsl-client --verb" --verbose "$(completed "$client" --verb)"
 for command in $commands; do
 	# The help of update refers to the options of deploy.
 	long=$(for name in help "$command" "${command/#update/deploy}"; do "$client" help "$name"; done |
-		grep -E '^( +-|[A-Z][a-z]+:  -)' | grep -oE -- '--[a-z-]+' | LC_ALL=C sort -u)
+		grep -oE '^  (-.,|   ) --[a-z-]+' | grep -oE -- '--[a-z-]+' | LC_ALL=C sort -u)
 	same "$command --" "$long" "$(completed jsl-client "$command" --)"
 	for option in $long; do
 		grep -qE -- " ${option#-}( |$)" "$JSL_SRC/man/jsl-client.1" ||

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Generates jsl-client's tables: the options that set a field, and the settings of functions."""
 
+import english
 from c_text import NOTICE, initializer, string
 from table import Field, Option, Tables
 
@@ -27,18 +28,22 @@ def value_name(field: Field, option: Option) -> str:
     return option.value or "|".join(field.listed) or VALUES.get(field.type, "TEXT")
 
 
+def default(field: Field, option: Option) -> str:
+    text = option.default or field.zero or english.default(field)
+    return text.replace("`", "").replace(" (", " = ").replace(")", "")
+
+
 def row(field: Field, option: Option) -> str:
     group = TABLE_GROUPS.get(field.table) or SCOPE_GROUPS.get(field.scope, "FUNCTION")
-    default = field.default or field.zero
-    suffix = f" (default: {default})" if option.summary and default else ""
     return initializer(
         group=f"CLIENT_{option.group or group}",
         name=string(option.name.removeprefix("--")),
         kind=kind(field, option),
         value=string(value_name(field, option)),
         words=string("|".join(field.listed)),
-        help=string(option.summary + suffix),
-        section=string(option.section),
+        help=string(option.summary),
+        usual=string(default(field, option)),
+        section=option.section,
         field=string(field.name),
         limit=field.table == "limits")
 

@@ -37,9 +37,10 @@ class Option:
 
     name: str
     value: str = ""  # the name of its value in --help; TIME accepts units such as 5m
-    group: str = ""  # of enum client_group, if the scope does not select the right commands
-    summary: str = ""  # its line in --help
-    section: str = ""  # instead of a summary: the list in --help that names it
+    group: str = ""  # of cli/options.h, if the scope does not select the right commands
+    summary: str = ""  # its meaning in --help
+    default: str = ""  # for --help, if the field has no default or states it in terms of the API
+    section: str = ""  # its heading in --help, of enum section in cli/options.c
     custom: bool = False  # the client has its own row for it, for example to read files
 
 
@@ -147,8 +148,8 @@ def validate(field: Field) -> None:
         if not field.min <= field.default <= field.max:
             raise field.error("the default must be between min and max")
     option = field.option
-    if option and not option.custom and bool(option.summary) == bool(option.section):
-        raise field.error("the option needs either a summary or a section")
+    if option and not option.custom and not option.summary:
+        raise field.error("the option needs a summary")
 
 
 def read_field(table: str, name: str, row: dict[str, Any], rules: dict[str, Rule],

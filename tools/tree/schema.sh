@@ -24,7 +24,7 @@ add_setting() {
 		default = 7
 		scope = "instance"
 		format = 9
-		option = { name = "--sample-ms", section = "Handlers" }
+		option = { name = "--sample-ms", summary = "a sample" }
 		help = "A setting of this test."
 	END
 	member='optional uint32 sample_ms = 900 [default = 7];'
@@ -54,5 +54,6 @@ rejects 's/optional/required/' 'must be optional'
 rejects '/^format/d' 'does not belong to format 1'
 rejects 's/max = 99/max = 5/' 'the default must be between min and max'
 rejects 's/"instance"/"pool"/' 'scope must be one of run, job,'
+rejects 's/, summary = .*/ }/' 'the option needs a summary'
 rejects 's/^max/maximum/' "'maximum'"
 finish "the table of fields"

@@ -25,6 +25,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/base/json.c %D%/base/json.h \
 	%D%/base/print.c %D%/base/print.h \
 	%D%/cli/abbreviations.c %D%/cli/abbreviations.h \
+	%D%/cli/help.c %D%/cli/help.h \
 	%D%/cli/options.c %D%/cli/options.h \
 	%D%/cli/settings.c %D%/cli/settings.h \
 	%D%/commands/backup.c \

@@ -10,6 +10,7 @@
 
 #include "app/client/attack/attack.h"
 #include "app/client/base/print.h"
+#include "app/client/cli/help.h"
 #include "app/client/cli/settings.h"
 #include "app/client/command.h"
 #include "app/client/commands/commands.h"
@@ -19,6 +20,8 @@
 #include "app/client/output/report.h"
 #include "app/client/output/show.h"
 #include "app/client/project/resolve.h"
+#include "base/cleanup.h"
+#include "base/nearest.h"
 #include "base/util.h"
 
 #define ANY	SIZE_MAX
@@ -163,7 +166,7 @@ static const struct command {
 	 "update needs a function, as in: update shop --memory-mb 512",
 	 "Change the code, settings or variables of a function, and keep everything else.\n"
 	 "The change takes effect when a new instance is ready. update accepts all options\n"
-	 "of deploy (see deploy --help), and these:",
+	 "of deploy (see deploy --help), and those below.",
 	 .topic = DEPLOY, .summary = "Change some settings or the code of a function",
 	 .example = "update shop --memory-mb 512"},
 	{"rollback", client_rollback, 1, 2, 0, CLIENT_JSON | CLIENT_FORCE,
@@ -190,9 +193,8 @@ static const struct command {
 	 .example = "functions shop"},
 	{"env", client_env, 1, ANY, 0, READS | CLIENT_ENV_FILE | CLIENT_DELETE | CLIENT_FORCE,
 	 " NAME [VAR[=VALUE]...]", "env needs a function, as in: env shop DB_PASSWORD",
-	 "Set variables of a function, and print the names of all. A VAR without a VALUE\n"
-	 "gets that of your own environment, so the command line does not show it.\n"
-	 "--env-file reads lines VAR=VALUE from FILE, or from stdin if FILE is -.",
+	 "Set environment variables of a function, and list their names. Without a VALUE,\n"
+	 "VAR is copied from your environment, which keeps secrets off the command line.",
 	 .topic = DEPLOY, .summary = "Set environment variables and secrets",
 	 .example = "env shop LOG_LEVEL=debug DB_PASSWORD"},
 	{"schedule", client_schedule, 1, 2, 0, READS | CLIENT_DELETE,
@@ -228,16 +230,16 @@ static const struct command {
 	 CLIENT_JSON | CLIENT_QUOTA | CLIENT_LIMITS | CLIENT_APPLICATION_LIMITS |
 	 CLIENT_CLASS,
 	 " NAME | --from FILE", "key takes one name, as in: key class-3b --share 20",
-	 "Create a key and print its secret, or change the quotas of a key.",
+	 "Create an API key and print its secret, or change the quotas of a key.",
 	 .topic = ACCESS, .summary = "Create an API key, or change its quotas",
 	 .example = "key class-3b --share 20"},
 	{"keys", client_keys, 0, 0, 0, READS,
-	 "", "keys takes no arguments", "List the keys and their quotas.",
+	 "", "keys takes no arguments", "List the API keys and their quotas.",
 	 .topic = ACCESS, .summary = "List the API keys",
 	 .example = "keys --json"},
 	{"revoke", client_revoke, 1, 1, 0, 0,
 	 " NAME", "revoke takes the name of one key",
-	 "Delete a key, and cancel its unfinished jobs.",
+	 "Delete an API key, and cancel its unfinished jobs.",
 	 .topic = ACCESS, .summary = "Delete an API key",
 	 .example = "revoke class-3b"},
 	{"mcp", client_mcp, 0, 0, 0,
@@ -256,7 +258,7 @@ static const struct command {
 	{"health", client_health, 0, 0, 0, CLIENT_JSON,
 	 "", "health takes no arguments",
 	 "Print ok, degraded or down, and the problems of the cluster. Exit with 0, 1 or\n"
-	 "2 accordingly, and with 125 without an answer.",
+	 "2 accordingly, and with 125 if the gateway does not respond.",
 	 .topic = OPERATE, .summary = "Check the cluster for problems",
 	 .example = "health --json"},
 	{"backup", client_backup, 1, 1, 0, CLIENT_RETRY,
@@ -294,9 +296,43 @@ static const struct command *find(const char *name)
 	return NULL;
 }
 
+/* NULL if no command resembles @word. */
+static const char *nearest_command(const char *word)
+{
+	static const struct {
+		const char *elsewhere, *here;
+	} synonyms[] = {
+		{"cron", "schedule"},  {"delete", "undeploy"}, {"invoke", "call"},
+		{"list", "functions"}, {"ls", "functions"},    {"ps", "instances"},
+		{"rm", "undeploy"},    {"secrets", "env"},     {"tail", "logs"},
+	};
+	struct jsl_nearest nearest = {.word = word};
+
+	for (size_t i = 0; i < JSL_COUNT(synonyms); i++)
+		if (strcmp(synonyms[i].elsewhere, word) == 0)
+			return synonyms[i].here;
+	for (size_t i = 0; i < JSL_COUNT(commands); i++)
+		jsl_nearest_offer(&nearest, commands[i].name);
+	jsl_nearest_offer(&nearest, "help");
+	jsl_nearest_offer(&nearest, "version");
+	return nearest.name;
+}
+
 static int unknown(const char *name)
 {
-	client_complain("unknown command '%s' (see --help)", name);
+	jsl_autofree char *suggestion = client_suggestion("", nearest_command(name));
+
+	client_complain("unknown command '%s'%s (see --help)", name, suggestion);
+	return CLIENT_EXIT_USAGE;
+}
+
+static int refuse_option(const struct command *command, const char *option)
+{
+	const char *nearest = client_option_nearest(option, command->groups);
+	jsl_autofree char *suggestion = client_suggestion("--", nearest);
+
+	client_complain("%s has no option --%s%s (see %s --help)", command->name, option,
+			suggestion, command->name);
 	return CLIENT_EXIT_USAGE;
 }
 
@@ -319,7 +355,22 @@ static void print_overview(void)
 	}
 	puts("\nGet help:\n"
 	     "  help        Describe a command and its options, as in: help deploy\n"
-	     "  version     Print the version\n");
+	     "  version     Print the version");
+	client_options_help(CLIENT_COMMON);
+	fputs(exit_codes, stdout);
+}
+
+/* The examples come last, so that they stay on the screen after a long list of options.
+ */
+static void print_command(const struct command *command)
+{
+	printf("Usage: jsl-client [OPTION...] %s%s\n\n%s\n", command->name, command->form,
+	       command->help);
+	if (strstr(command->form, "SOURCE") != NULL)
+		puts("A SOURCE is a .java file, a folder, a jar or a zip.");
+	client_options_help(described_groups(command));
+	client_help_print_examples(command->example);
+	puts("\njsl-client --help lists the options that all commands have.");
 }
 
 int client_help(const struct client_line *line)
@@ -331,17 +382,18 @@ int client_help(const struct client_line *line)
 	if (at > 0 && command == NULL && strcmp(name, "help") != 0 &&
 	    strcmp(name, "version") != 0)
 		return unknown(name);
-	if (command == NULL) {
+	if (command == NULL)
 		print_overview();
-		client_options_help(CLIENT_COMMON);
-		fputs(exit_codes, stdout);
-	} else {
-		printf("Usage: jsl-client [OPTION...] %s%s\n%s\n", command->name,
-		       command->form, command->help);
-		client_options_help(described_groups(command));
-		puts("jsl-client --help lists the options that all commands have.");
-	}
+	else
+		print_command(command);
 	return fflush(stdout) != 0 || ferror(stdout);
+}
+
+static void list_commands(void)
+{
+	for (size_t i = 0; i < JSL_COUNT(commands); i++)
+		puts(commands[i].name);
+	puts("help\nversion");
 }
 
 int client_complete(const struct client_line *line)
@@ -351,6 +403,8 @@ int client_complete(const struct client_line *line)
 
 	if (line->n_words > 1 && strcmp(line->words[1], "FIELD") == 0)
 		client_settings_list();
+	else if (line->n_words > 1 && strcmp(line->words[1], "COMMAND") == 0)
+		list_commands();
 	else
 		client_options_list(line->n_words > 1 ? groups : UINT64_MAX);
 	return client_flush();
@@ -378,11 +432,8 @@ static int dispatch(const struct client *c, const struct client_line *line)
 	if (command == NULL)
 		return unknown(line->words[0]);
 	option = client_option_outside(line, command->groups | CLIENT_COMMON);
-	if (option != NULL) {
-		client_complain("%s has no option --%s (see %s --help)", command->name,
-				option, command->name);
-		return CLIENT_EXIT_USAGE;
-	}
+	if (option != NULL)
+		return refuse_option(command, option);
 	if (line->n_words - 1 < command->min || line->n_words - 1 > command->max ||
 	    line->n_args > command->max_args)
 		return client_usage(command->wrong);

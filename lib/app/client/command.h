@@ -11,9 +11,9 @@
 int client_help(const struct client_line *line);
 
 /**
- * `__complete [COMMAND]` lists the options of a command, or all options, and
- * `__complete FIELD` lists the values of --reset. It is meant only for
- * share/completion.bash. Returns the exit code.
+ * `__complete [NAME]` lists the options of the command NAME, or all options.
+ * `__complete COMMAND` lists the commands, and `__complete FIELD` the values of --reset.
+ * It is meant only for share/completion.bash. Returns the exit code.
  */
 int client_complete(const struct client_line *line);
 

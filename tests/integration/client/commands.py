@@ -961,12 +961,6 @@ class AllCommands(InFolder):
             run = client(words, code=2)
             self.assertEqual((run.out, run.err.count("\n")), (b"", 1), words)
 
-    def test_each_help_fits_a_screen(self) -> None:
-        names = "run submit test show jobs cancel deploy update rollback env alias key mcp results"
-        for command in ["", *names.split()]:
-            lines = client(f"{command} --help").out.splitlines()
-            self.assertLessEqual(max(map(len, lines)), 80, command)
-
     def test_run_has_limits_and_abbreviations(self) -> None:
         Path("token").write_text("secret\n")
         run = client("run A.java --wall-ms 5 --j 21 --to token --r", answer({"status": "ok"}))

@@ -76,3 +76,11 @@ struct option *client_with_abbreviations(const struct option *options, size_t n)
 	table[n] = (struct option){0};
 	return table;
 }
+
+bool client_option_is_released(const char *name)
+{
+	for (size_t i = 0; i < JSL_COUNT(released); i++)
+		if (strcmp(released[i], name) == 0)
+			return true;
+	return false;
+}

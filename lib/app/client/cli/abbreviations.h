@@ -9,9 +9,13 @@
  */
 
 #include <getopt.h>
+#include <stdbool.h>
 #include <stddef.h>
 
 /** A table for getopt_long() (given): the @n @options and those abbreviations. */
 struct option *client_with_abbreviations(const struct option *options, size_t n);
+
+/** Whether a released version has the option @name. */
+bool client_option_is_released(const char *name);
 
 #endif

@@ -9,15 +9,17 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "app/client/base/print.h"
 #include "app/client/cli/abbreviations.h"
+#include "app/client/cli/help.h"
 #include "app/client/cli/options.h"
 #include "base/cleanup.h"
+#include "base/nearest.h"
 #include "base/util.h"
 
-#define FIRST_LONG   256 /* the code of the first row in getopt_long() */
-#define HELP_COLUMNS 80
+#define FIRST_LONG 256 /* the code of the first row in getopt_long() */
 
 enum kind {
 	FLAG,
@@ -31,6 +33,19 @@ enum kind {
 	SECONDS, /* the value is in ms */
 };
 
+enum section { GENERAL, HTTP, ACCESS, JAVA, INSTANCES, LIMITS, JOBS, CASES };
+
+static const char *const headings[] = {
+	[GENERAL] = "Options",
+	[HTTP] = "Servers and handlers",
+	[ACCESS] = "Access and network",
+	[JAVA] = "Java",
+	[INSTANCES] = "Instances",
+	[LIMITS] = "Limits (jsl.conf can change the defaults)",
+	[JOBS] = "Jobs",
+	[CASES] = "Test cases",
+};
+
 /* clang-format off */
 static const struct row {
 	uint64_t group;
@@ -38,7 +53,8 @@ static const struct row {
 	enum kind kind;
 	const char *value; /* its name in the help */
 	const char *help;
-	const char *section; /* in place of a help: the title of a list that names it */
+	const char *usual; /* its default in the help; or NULL */
+	enum section section;
 	const char *words; /* all its values, with '|' between them; or NULL */
 	const char *field; /* in JSON; a limit stands in the object "limits" */
 	bool limit;
@@ -52,59 +68,92 @@ static const struct row {
 	{CLIENT_COMMON, "cacert", BYTES, "FILE",
 	 .help = "for https: trust the authorities in FILE"},
 	{CLIENT_COMMON, "raw", FLAG, .help = "pass control characters to the terminal"},
-	{CLIENT_COMMON, "help", FLAG, .help = "behind a command: its own options", .letter = 'h'},
+	{CLIENT_COMMON, "help", FLAG, .help = "print the help of a command", .letter = 'h'},
 	{CLIENT_COMMON, "version", FLAG, .help = "print the version"},
-	{CLIENT_FOLLOW, "follow", FLAG, .help = "keep printing as more comes", .letter = 'f'},
+	{CLIENT_FOLLOW, "follow", FLAG, .help = "keep printing new output", .letter = 'f'},
 	{CLIENT_LOG, "since", TEXT, "TIME",
 	 .help = "only lines since 10m, 2h, 1d or 2026-12-18T14:30Z"},
 	{CLIENT_LOG, "tail", WHOLE, "N", .help = "only the newest N lines, up to 1000", .letter = 'n'},
 	{CLIENT_VERBOSE, "verbose", FLAG, .help = "print the detailed log"},
 	{CLIENT_FILTER, "status", TEXT, "STATUS",
-	 .help = "waiting, running, ok, failed, time_limit, ..."},
+	 .help = "only jobs with this status, such as waiting, running, ok or failed",
+	 .words = "waiting|running|ok|failed|wrong_answer|compile_error|compile_limit|"
+		  "exception|nonzero_exit|signal|time_limit|memory_limit|output_limit|"
+		  "process_limit|disk_limit|security|quarantined|expired|cancelled|"
+		  "internal|checker_error"},
 	{CLIENT_FILTER | CLIENT_RESULTS, "key", TEXT, "NAME",
 	 .help = "only the jobs of this key"},
-	{CLIENT_LIST, "limit", WHOLE, "N", .help = "print at most N jobs; 0 prints all"},
-	{CLIENT_JDK, "jdk", BYTES, "NAME", .section = "Java"},
-	{CLIENT_PROGRAM, "file", LIST, "FILE",
+	{CLIENT_LIST, "limit", WHOLE, "N",
+	 .help = "print at most N jobs; 0 prints all",
+	 .usual = "50; all with -f"},
+	{CLIENT_JDK, "jdk", BYTES, "NAME", .section = JAVA,
+	 .help = "the JDK to use, such as 21",
+	 .usual = "the cluster's default JDK"},
+	{CLIENT_PROGRAM, "file", LIST, "FILE", .section = JAVA,
 	 .help = "put a file or folder into the working directory"},
-	{CLIENT_PROGRAM, "jar", LIST, "FILE", .section = "Java"},
-	{CLIENT_PROGRAM, "no-deps", FLAG, .help = "do not resolve //DEPS lines with Maven"},
+	{CLIENT_PROGRAM, "no-deps", FLAG, .section = JAVA,
+	 .help = "do not resolve //DEPS lines with Maven"},
+	{CLIENT_PROGRAM, "jar", LIST, "FILE", .section = JAVA,
+	 .help = "add a library, or a directory of jars"},
 	{CLIENT_CACHE, "cache", FLAG, .help = "accept the result of an earlier, identical run"},
-	{CLIENT_CASES, "cases", BYTES, "DIR", .help = "run once for each *.in below DIR"},
-	{CLIENT_GRADING, "checker", LIST, "SOURCE", .help = "a program that judges each output"},
-	{CLIENT_GRADING, "support", LIST, "SOURCE",
+	{CLIENT_CASES, "cases", BYTES, "DIR", .section = CASES,
+	 .help = "run once for each *.in below DIR"},
+	{CLIENT_GRADING, "checker", LIST, "SOURCE", .section = CASES,
+	 .help = "a program that judges each output"},
+	{CLIENT_GRADING, "support", LIST, "SOURCE", .section = CASES,
 	 .help = "tests or a driver, compiled with the program"},
 	{CLIENT_WATCH, "watch", FLAG, .help = "redeploy on every change, and follow the log"},
 	{CLIENT_UPDATE, "reset", TEXTS, "FIELD",
 	 .help = "restore a default, as in: --reset memory-mb"},
 	{CLIENT_UPDATE, "remove-env", TEXTS, "VAR", .help = "remove an environment variable"},
 	{CLIENT_DELETE, "delete", FLAG, .help = "remove the named variables, the schedule or the alias"},
-	{CLIENT_QUOTA, "new-secret", FLAG, .help = "replace its secret, and keep all else"},
+	{CLIENT_QUOTA, "new-secret", FLAG,
+	 .help = "replace only the key's secret"},
 	{CLIENT_CLASS, "from", BYTES, "FILE",
-	 .help = "a key for each name in a CSV file; prints CSV"},
+	 .help = "create a key for each name in a CSV file"},
 	{CLIENT_CLASS, "column", TEXTS, "TITLE|N",
 	 .help = "name the keys after this column of the file"},
-	{CLIENT_CLASS, "prefix", TEXT, "TEXT", .help = "begin their names with TEXT"},
-	{CLIENT_CLASS, "dry-run", FLAG, .help = "print their names, and change nothing"},
+	{CLIENT_CLASS, "prefix", TEXT, "TEXT",
+	 .help = "begin the names of these keys with TEXT"},
+	{CLIENT_CLASS, "dry-run", FLAG,
+	 .help = "only print the names of these keys"},
 	{CLIENT_RESULTS, "csv", FLAG, .help = "print CSV for a spreadsheet"},
 	{CLIENT_RESULTS, "save", BYTES, "DIR", .help = "write the sources to DIR/KEY/"},
 	{CLIENT_REPORT, "junit-xml", BYTES, "FILE", .help = "write a report for CI systems"},
 	{CLIENT_REPORT, "outputs", BYTES, "DIR", .help = "save the collected files in DIR"},
 	{CLIENT_JSON, "json", FLAG, .help = "print JSON, one object per line"},
 	{CLIENT_RETRY, "retry", WHOLE, "S",
-	 .help = "wait S seconds for a lost gateway (60; for run: 0)"},
-	{CLIENT_GRADING, "binary", FLAG, .section = "Cases"},
-	{CLIENT_GRADING, "case-limit", TEXTS, "PATTERN:LIMIT=N", .section = "Cases"},
-	{CLIENT_FUNCTION, "sample", TEXTS, "PATTERN", .section = "Cases"},
-	{CLIENT_QUEUE, "idempotency-key", TEXT, "KEY", .section = "Queue"},
-	{CLIENT_FUNCTION, "env", LIST, "VAR[=VALUE]", .section = "Environment"},
-	{CLIENT_ENV_FILE, "env-file", LIST, "FILE", .section = "Environment"},
+	 .help = "retry for S seconds if the gateway is lost",
+	 .usual = "60; 0 for run; unlimited for jobs -f"},
+	{CLIENT_GRADING, "binary", FLAG, .section = CASES,
+	 .help = "keep the encoding and line ends of the files"},
+	{CLIENT_GRADING, "case-limit", TEXTS, "PATTERN:LIMIT=N", .section = CASES,
+	 .help = "a limit for some cases, such as 'large/*:cpu-ms=3000'"},
+	{CLIENT_FUNCTION, "sample", TEXTS, "PATTERN", .section = CASES,
+	 .help = "the cases that students may see",
+	 .usual = "the folder sample"},
+	{CLIENT_QUEUE, "idempotency-key", TEXT, "KEY", .section = JOBS,
+	 .help = "repeating a command with this KEY returns the same job",
+	 .usual = "random"},
+	{CLIENT_FUNCTION, "env", LIST, "VAR[=VALUE]",
+	 .help = "set an environment variable; without VALUE, copy it from your environment"},
+	{CLIENT_ENV_FILE, "env-file", LIST, "FILE",
+	 .help = "read lines VAR=VALUE from FILE; - is standard input"},
 };
 /* clang-format on */
 
 static int code_of(const struct row *row)
 {
 	return row->letter != 0 ? row->letter : FIRST_LONG + (int)(row - rows);
+}
+
+/* NULL if @code belongs to no option. */
+static const struct row *row_of(int code)
+{
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++)
+		if (code_of(row) == code)
+			return row;
+	return NULL;
 }
 
 static int argument_of(const struct row *row)
@@ -210,7 +259,86 @@ static json_t *value_of(const struct client_line *line, const struct row *row,
 	}
 }
 
-/* ---- the parser ---- */
+/* ---- mistakes ---- */
+
+const char *client_option_nearest(const char *word, uint64_t groups)
+{
+	struct jsl_nearest nearest = {.word = word};
+
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++)
+		if ((row->group & groups) != 0)
+			jsl_nearest_offer(&nearest, row->name);
+	return nearest.name;
+}
+
+/* The options that the unknown option @word may stand for, as a suggestion (given). */
+static char *suggest_options(const char *word)
+{
+	const char *start = word + strspn(word, "-");
+	size_t len = strcspn(start, "=");
+	jsl_autofree char *name = client_format("%.*s", (int)len, start);
+	jsl_autofree char *list = NULL;
+
+	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
+		if (len > 0 && strncmp(row->name, name, len) == 0) {
+			jsl_autofree char *before = list;
+
+			list = before != NULL
+				       ? client_format("%s or --%s", before, row->name)
+				       : client_format("%s", row->name);
+		}
+	}
+	if (list != NULL)
+		return client_suggestion("--", list);
+	return client_suggestion("--", client_option_nearest(name, UINT64_MAX));
+}
+
+/* Refuse a misspelled value. The gateway judges all others, because it may know more. */
+static int check_word(const struct row *row, const char *text)
+{
+	jsl_autofree char *words = client_format("%s", row->words);
+	struct jsl_nearest nearest = {.word = text};
+
+	for (char *rest = words; rest != NULL;)
+		jsl_nearest_offer(&nearest, strsep(&rest, "|"));
+	if (nearest.name == NULL || strcmp(nearest.name, text) == 0)
+		return 0;
+	client_complain("--%s '%s': unknown value; did you mean %s?", row->name, text,
+			nearest.name);
+	return CLIENT_EXIT_USAGE;
+}
+
+static int refuse_value(const struct row *flag)
+{
+	if ((flag->group & CLIENT_FUNCTION) != 0 && flag->field != NULL)
+		client_complain("--%s takes no value; turn it off with update --reset %s",
+				flag->name, flag->name);
+	else
+		client_complain("--%s takes no value; it is off unless you give it",
+				flag->name);
+	return CLIENT_EXIT_USAGE;
+}
+
+/* A yes or no after a boolean option, which getopt_long() does not take as its value. */
+struct stray {
+	const struct row *row;
+	const char *word; /* NULL if there is none */
+};
+
+static int check_stray(const struct client_line *line, struct stray stray)
+{
+	if (stray.word == NULL || access(stray.word, F_OK) == 0)
+		return 0;
+	/* Scripts may rely on "key --hosting no" for a key with the name "no". */
+	if (line->n_words > 1 && stray.word == line->words[1] &&
+	    client_option_is_released(stray.row->name))
+		return 0;
+	if (stray.row->kind == FLAG)
+		return refuse_value(stray.row);
+	client_complain("--%s %s: the value needs an equals sign; did you mean --%s=%s?",
+			stray.row->name, stray.word, stray.row->name, stray.word);
+	return CLIENT_EXIT_USAGE;
+}
 
 /* Whether a word of the command line before @end is a command that takes ARGs. */
 static bool runs(char **argv, int end)
@@ -238,19 +366,26 @@ static int wrong_option(char **argv, int opt)
 	const char *hint = opt != ':' && runs(argv, optind)
 				   ? "options of the program go behind --; see --help"
 				   : "see --help";
+	const char *word = argv[optind - 1];
+	const struct row *row = row_of(optopt);
+	jsl_autofree char *suggestion = optopt == 0 ? suggest_options(word) : NULL;
 
+	if (opt == '?' && row != NULL)
+		return refuse_value(row);
 	if ((optopt == 'D' || optopt == 'X') && !runs(argv, optind))
 		hint = "deploy takes options for java as in --jvm-option -Dname=value";
 	/* libc leaves the position of a short option behind or at its word. */
 	if (optopt > 0 && optopt < FIRST_LONG)
 		client_complain("%s -%c (%s)", what, optopt, hint);
 	else
-		client_complain("%s %.*s (%s)", what, shown_len(argv[optind - 1]),
-				argv[optind - 1], hint);
+		client_complain("%s %.*s%s (%s)", what, shown_len(word), word,
+				suggestion != NULL ? suggestion : "", hint);
 	return CLIENT_EXIT_USAGE;
 }
 
-static int take(struct client_line *line, char **argv, int opt)
+/* ---- the parser ---- */
+
+static int take(struct client_line *line, const struct row *row)
 {
 	static const char *const forms[] = {
 		[SWITCH] = "yes or no",
@@ -261,17 +396,13 @@ static int take(struct client_line *line, char **argv, int opt)
 		[SECONDS] = "a time such as 30, 0.5, 5m, 2h or 1d",
 	};
 
-	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
-		if (code_of(row) != opt)
-			continue;
-		if (json_object_set_new(line->options, row->name,
-					value_of(line, row, optarg)) == 0)
-			return 0;
-		client_complain("--%s '%s': must be %s", row->name, optarg,
-				forms[row->kind]);
+	if (row->words != NULL && check_word(row, optarg) != 0)
 		return CLIENT_EXIT_USAGE;
-	}
-	return wrong_option(argv, opt);
+	if (json_object_set_new(line->options, row->name, value_of(line, row, optarg)) ==
+	    0)
+		return 0;
+	client_complain("--%s '%s': must be %s", row->name, optarg, forms[row->kind]);
+	return CLIENT_EXIT_USAGE;
 }
 
 /* Words after "--" are arguments of the Java program. Returns the position of "--". */
@@ -288,20 +419,28 @@ int client_line_parse(struct client_line *line, int argc, char **argv)
 	jsl_autofree struct option *options = list_options();
 	jsl_autofree char *letters = list_letters();
 	int opt, n = split_args(argc, argv);
+	struct stray stray = {0};
 
 	line->options = json_object();
 	while ((opt = getopt_long(n, argv, letters, options, NULL)) != -1) {
-		bool answered = client_option(line, "help") != NULL ||
-				client_option(line, "version") != NULL;
+		const struct row *row = row_of(opt);
 
-		if (!answered && take(line, argv, opt) != 0)
+		if (client_option(line, "help") != NULL ||
+		    client_option(line, "version") != NULL)
+			continue;
+		if (row == NULL)
+			return wrong_option(argv, opt);
+		if (take(line, row) != 0)
 			return CLIENT_EXIT_USAGE;
+		if (row->field != NULL && optarg == NULL && optind < n &&
+		    yes_or_no(argv[optind]) != NULL)
+			stray = (struct stray){row, argv[optind]};
 	}
 	line->words = argv + optind;
 	line->n_words = (size_t)(n - optind);
 	line->args = argv + n + (n < argc);
 	line->n_args = n < argc ? (size_t)(argc - n - 1) : 0;
-	return 0;
+	return check_stray(line, stray);
 }
 
 void client_line_deinit(struct client_line *line)
@@ -401,54 +540,47 @@ static char *form_of(const struct row *row)
 	return client_format("--%s %s", row->name, row->value);
 }
 
-static bool is_listed(const struct row *row, const char *section, uint64_t groups)
+static void print_option(const struct row *row, bool with_default)
 {
-	return (row->group & groups) != 0 && row->section != NULL &&
-	       strcmp(row->section, section) == 0;
+	const char *repeat =
+		row->kind == LIST || row->kind == TEXTS ? "; repeatable" : "";
+	jsl_autofree char *form = form_of(row);
+	jsl_autofree char *option = NULL;
+	jsl_autofree char *meaning = NULL;
+
+	if (row->letter != 0)
+		option = client_format("  -%c, %s", row->letter, form);
+	else
+		option = client_format("      %s", form);
+	if (with_default && row->usual != NULL)
+		meaning = client_format("%s%s (default: %s)", row->help, repeat,
+					row->usual);
+	else
+		meaning = client_format("%s%s", row->help, repeat);
+	client_help_print_option(option, meaning);
 }
 
-static bool begins_section(const struct row *row, uint64_t groups)
+static void print_section(enum section section, uint64_t groups)
 {
-	if (row->section == NULL || (row->group & groups) == 0)
-		return false;
-	for (const struct row *before = rows; before < row; before++)
-		if (is_listed(before, row->section, groups))
-			return false;
-	return true;
-}
+	bool are_maxima = section == LIMITS && (groups & CLIENT_QUOTA) != 0;
+	const char *heading = headings[section];
 
-static void print_section(const char *section, uint64_t groups)
-{
-	size_t indent = strlen(section) + 1, column = indent;
-
-	printf("%s:", section);
+	if (are_maxima)
+		heading = "Highest limits for the key (default: 0 = as in jsl.conf)";
 	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
-		jsl_autofree char *form = form_of(row);
-
-		if (!is_listed(row, section, groups))
+		if (row->section != section || (row->group & groups) == 0)
 			continue;
-		if (column + 2 + strlen(form) > HELP_COLUMNS)
-			column = (size_t)printf("\n%*s", (int)indent, "") - 1;
-		column += (size_t)printf("  %s", form);
+		if (heading != NULL)
+			printf("\n%s:\n", heading);
+		heading = NULL;
+		print_option(row, !are_maxima);
 	}
-	putchar('\n');
 }
 
 void client_options_help(uint64_t groups)
 {
-	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
-		jsl_autofree char *form = form_of(row);
-
-		if ((row->group & groups) == 0 || row->help == NULL)
-			continue;
-		if (row->letter != 0)
-			printf("  -%c, %-21s%s\n", row->letter, form, row->help);
-		else
-			printf("      %-21s%s\n", form, row->help);
-	}
-	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++)
-		if (begins_section(row, groups))
-			print_section(row->section, groups);
+	for (enum section section = 0; section < JSL_COUNT(headings); section++)
+		print_section(section, groups);
 }
 
 void client_options_list(uint64_t groups)
@@ -456,7 +588,10 @@ void client_options_list(uint64_t groups)
 	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
 		const char *value = row->words != NULL ? row->words : row->value;
 
-		if ((row->group & groups) != 0)
-			printf("--%s %s\n", row->name, value != NULL ? value : "");
+		if ((row->group & groups) == 0)
+			continue;
+		printf("--%s %s\n", row->name, value != NULL ? value : "");
+		if (row->letter != 0)
+			printf("-%c %s\n", row->letter, value != NULL ? value : "");
 	}
 }

@@ -68,6 +68,9 @@ json_t *client_option(const struct client_line *line, const char *name);
 /** The name of a given option that is in none of @groups; NULL if there is none. */
 const char *client_option_outside(const struct client_line *line, uint64_t groups);
 
+/** The name of the option of @groups that resembles @word most; NULL if there is none. */
+const char *client_option_nearest(const char *word, uint64_t groups);
+
 /** The name of the option that sets @field; NULL if there is none. */
 const char *client_option_of_field(const char *field);
 
@@ -84,7 +87,7 @@ int client_limit_set(json_t *limits, const char *text);
 /** Print the help for the options of @groups. */
 void client_options_help(uint64_t groups);
 
-/** Print a line for each option of @groups: its name, and the form of its value. */
+/** Print a line for each name of an option of @groups, with the form of its value. */
 void client_options_list(uint64_t groups);
 
 #endif

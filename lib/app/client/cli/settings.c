@@ -8,6 +8,7 @@
 #include "app/client/base/print.h"
 #include "app/client/cli/settings.h"
 #include "base/cleanup.h"
+#include "base/nearest.h"
 #include "base/util.h"
 
 static const struct setting {
@@ -59,9 +60,6 @@ static const struct setting *find(const char *name)
 /* Why @request cannot reset @s, or NULL. */
 static const char *refusal_of_reset(const json_t *request, const struct setting *s)
 {
-	if (s == NULL)
-		return "there is no such setting; name an option of deploy, such as "
-		       "memory-mb, or args";
 	if (strcmp(s->field, "env") == 0)
 		return "remove each variable with --remove-env VAR";
 	if (strcmp(s->field, "owner") == 0)
@@ -71,6 +69,22 @@ static const char *refusal_of_reset(const json_t *request, const struct setting 
 	return NULL;
 }
 
+static int refuse_unknown_reset(const char *name)
+{
+	struct jsl_nearest nearest = {.word = name + strspn(name, "-")};
+
+	for (const struct setting *s = settings; s < settings + JSL_COUNT(settings); s++)
+		jsl_nearest_offer(&nearest, s->option != NULL ? s->option : s->field);
+	if (nearest.name != NULL)
+		client_complain("--reset %s: there is no such setting; did you mean %s?",
+				name, nearest.name);
+	else
+		client_complain("--reset %s: there is no such setting; name an option of "
+				"deploy, such as memory-mb, or args",
+				name);
+	return CLIENT_EXIT_USAGE;
+}
+
 int client_settings_add_resets(json_t *request, const struct client_line *line)
 {
 	const json_t *names = client_option(line, "reset");
@@ -78,8 +92,11 @@ int client_settings_add_resets(json_t *request, const struct client_line *line)
 	for (size_t i = 0; i < json_array_size(names); i++) {
 		const char *name = json_string_value(json_array_get(names, i));
 		const struct setting *s = find(name);
-		const char *refusal = refusal_of_reset(request, s);
+		const char *refusal;
 
+		if (s == NULL)
+			return refuse_unknown_reset(name);
+		refusal = refusal_of_reset(request, s);
 		if (refusal != NULL) {
 			client_complain("--reset %s: %s", name, refusal);
 			return CLIENT_EXIT_USAGE;
