@@ -132,7 +132,7 @@ async function tryCall(page) {
 	await type(page, page.locator("#fn-headers"), "X-Mood: calm");
 	await type(page, page.locator("#fn-body"), "milk");
 	await page.keyboard.press("Control+Enter");
-	await sees(page, "#fn-answer-body", "one PUT /cart?item=3 milk calm null");
+	await sees(page, "#fn-answer .fn-body", "one PUT /cart?item=3 milk calm null");
 	await sees(page, "#fn-verdict", /200 OK.* m?s · (cold start|warm) · version 1/);
 	await audit(page);
 	await use(page, link(page, "Log of this call"));
@@ -189,10 +189,10 @@ async function configure(page, name) {
 async function callBoth(page) {
 	await use(page, link(page, "Call"));
 	await use(page, button(page, "Send"));
-	await sees(page, "#fn-answer-body", /^one .* Lisbon$/);
+	await sees(page, "#fn-answer .fn-body", /^one .* Lisbon$/);
 	await pick(page, page.locator("#fn-version"), "@");
 	await use(page, button(page, "Send"));
-	await sees(page, "#fn-answer-body", /^two .* Lisbon$/);
+	await sees(page, "#fn-answer .fn-body", /^two .* Lisbon$/);
 }
 
 for (const width of WIDTHS) {
@@ -217,10 +217,10 @@ await test("every answer of a function is shown as text", async () => {
 	await api("PUT", "functions/answers", { source: handler("one") });
 	const page = await openAs(TOKEN, "#functions/answers", { expected: /status of (401|500|502)/ });
 	await call(page, "/html", "200");
-	assert.equal(await page.textContent("#fn-answer-body"), "<img src=x><script>alert(1)</script>␛[2J");
+	assert.equal(await page.textContent("#fn-answer .fn-body"), "<img src=x><script>alert(1)</script>␛[2J");
 	for (const status of ["401", "500"]) {
 		await call(page, `/${status}`, status);
-		await sees(page, "#fn-answer-body", `one GET /${status}`);
+		await sees(page, "#fn-answer .fn-body", `one GET /${status}`);
 	}
 	assert.equal(await page.locator("dialog[open]").count(), 0);
 	await call(page, "/307", "Redirect");
@@ -228,9 +228,9 @@ await test("every answer of a function is shown as text", async () => {
 	await sees(page, "#fn-answer", /The function failed.*<b>sold out<\/b>.*Shop\.handle/s);
 	await audit(page);
 	await call(page, "/binary", "200");
-	await sees(page, "#fn-answer-body", "50 4e 47 00 01 02");
+	await sees(page, "#fn-answer .fn-body", "50 4e 47 00 01 02");
 	await call(page, "/large", "200");
-	assert.match(await page.textContent("#fn-answer-body"), /^€{1000,50000}$/);
+	assert.match(await page.textContent("#fn-answer .fn-body"), /^€{1000,50000}$/);
 	await audit(page);
 	const [saved] = await Promise.all([page.waitForEvent("download"), press(page, "Download 4 MB")]);
 	assert.equal(readFileSync(await saved.path(), "utf8"), "€".repeat(1_500_000));
@@ -258,7 +258,7 @@ await test("a call is checked, can be stopped, and works as a command", async ()
 	const env = { PATH: process.env.PATH, KEY: TOKEN };
 	const output = execFileSync("sh", ["-c", `${await page.textContent("#fn-curl")} -s`], { env });
 	assert.equal(`${output}`, "one PATCH /x?a[0]=1&b @\"a\"\n`b` it's $HOME null");
-	assert.equal(await page.textContent("#fn-answer-body"), `${output}`);
+	assert.equal(await page.textContent("#fn-answer .fn-body"), `${output}`);
 });
 
 await test("a stream is shown as it arrives, and never looks complete when it is not", async () => {
@@ -266,10 +266,10 @@ await test("a stream is shown as it arrives, and never looks complete when it is
 	await api("PUT", "functions/feed", { source, concurrency: 4 });
 	const page = await open(`${OPEN_URL}/#functions/feed`, { expected: /net::ERR_/ });
 	await call(page, "/events", "streaming");
-	await sees(page, "#fn-answer-body", "data: 20");
+	await sees(page, "#fn-answer .fn-body", "data: 20");
 	await press(page, "Stop");
 	await sees(page, "#fn-answer", "You have stopped");
-	await sees(page, "#fn-answer-body", "data: 20");
+	await sees(page, "#fn-answer .fn-body", "data: 20");
 	await call(page, "/download", "200");
 	await sees(page, "#fn-answer", "too large for the console");
 	await call(page, "/download?bytes=9000000&end=throw", "200");
@@ -283,7 +283,7 @@ await test("a program gets its input, and shows its failure", async () => {
 	await page.getByRole("textbox", { name: "Standard input" }).fill("21");
 	assert.deepEqual(await shownNames(page, "#fn-tabs a"), ["Call", "Log", "Metrics", "Versions", "Settings"]);
 	await press(page, "Send");
-	await sees(page, "#fn-answer-body", "42");
+	await sees(page, "#fn-answer .fn-body", "42");
 	await page.fill("#fn-body", "x");
 	await press(page, "Send");
 	await sees(page, "#fn-answer", "InputMismatchException");

@@ -59,9 +59,10 @@ for (const width of WIDTHS) {
 		await sees(page, "dialog[open]", "Replace your changes?");
 		await choose(page, "Replace");
 		await sees(page, "#files", "Hello.java");
-		await run(page, "Compiles");
+		await run(page, "200 OK");
+		await sees(page, "#response", "Hello! This is call");
 		await audit(page);
-		await choose(page, "Deploy this handler…");
+		await choose(page, "Deploy…");
 		await sees(page, "dialog[open]", "Deploy as a function");
 		await keyboard.type(`hello${width}\n`);
 		await page.waitForURL(`**/#functions/hello${width}`);

@@ -8,6 +8,7 @@ const TONES = { ok: "good", running: "busy", waiting: "", skipped: "", cancelled
 const INVISIBLE = /(?![\t\n]|\r\n)[\p{Cc}\p{Bidi_C}]/gu;
 const CONTROL_PICTURES = 0x2400; // Unicode has a symbol for each character below the space.
 const FIRST_LINE_CHARS = 100;
+const NO_MAIN = "has no public static void main";
 
 export const words = status => WORDS[status] ?? status.replaceAll("_", " ");
 
@@ -53,6 +54,10 @@ export function firstLine(text) {
 	const [line] = (text ?? "").slice(0, FIRST_LINE_CHARS).split(/:?\n/);
 	return visible(line);
 }
+
+/** @param {Job} job A job in a list has no cases. */
+export const lacksMain = job =>
+	[job, ...(job.cases ?? [])].some(run => run.message?.includes(NO_MAIN));
 
 /** @param {Job} job */
 export function waitsFor(job) {

@@ -20,6 +20,8 @@ export const owns = thing =>
 /** True if the user's functions may be public, keep instances, and have a schedule. */
 export const mayHost = () => isAdmin() || Boolean(about?.key?.hosting);
 
+export const mayDeploy = () => !about?.key?.submit_only;
+
 export const mayUseDomains = () => isAdmin() || Boolean(about?.key?.domains.length);
 
 /**
@@ -62,7 +64,7 @@ async function load() {
 
 function show(answer) {
 	about = answer;
-	document.body.classList.toggle("submit-only", Boolean(answer.key?.submit_only));
+	document.body.classList.toggle("submit-only", !mayDeploy());
 	for (const listener of listeners) listener.show(answer);
 }
 

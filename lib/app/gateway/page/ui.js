@@ -4,8 +4,8 @@
 // A view is a folder with view.html, view.css and view.js. Its script is loaded at its first use,
 // and exports open(address).
 import "./ui/cluster/banner.js";
-import { $, notice } from "./ui/dom.js";
-import { isAdmin, onAbout, startSession } from "./ui/session.js";
+import { $, fillText, notice } from "./ui/dom.js";
+import { isAdmin, keyName, onAbout, startSession } from "./ui/session.js";
 import { load, store } from "./ui/storage.js";
 
 const systemDark = matchMedia("(prefers-color-scheme: dark)");
@@ -53,7 +53,12 @@ async function route() {
 	else notice("The gateway has not sent this view. Reload the page.", true);
 }
 
-function showLinks() {
+/** Names the user in the header, and shows the views that the user may open. */
+function showUser() {
+	const name = keyName();
+	// No API key can have this name, because of its space.
+	fillText($("user"), isAdmin() ? "Admin access" : name);
+	$("user").title = name ? `Signed in with the API key ${name}` : "";
 	for (const link of links.values()) {
 		link.toggleAttribute("hidden", link.hasAttribute("data-admin") && !isAdmin());
 	}
@@ -77,7 +82,7 @@ addEventListener("hashchange", () => {
 	route();
 });
 applyTheme(load("local", "jsl_theme") ?? "");
-onAbout(showLinks, showLinks);
+onAbout(showUser, showUser);
 startSession();
 await route();
 performance.mark("usable");

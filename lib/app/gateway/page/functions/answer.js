@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Shows the answer to a call. The header JSL-Error tells jsl's errors from the function's answers.
-import { $, el, fill, small } from "../dom.js";
+// Renders the answer to a call. The header JSL-Error tells jsl's errors from the function's own.
+import { el, small } from "../dom.js";
 import { duration, size, visible } from "../format.js";
 import { owns } from "../session.js";
 import { download } from "../transfer.js";
@@ -10,27 +10,22 @@ import { pageOf } from "./routes.js";
 const CAUSE_CHARS = 32 * 1024;
 const REDIRECT =
 	"The function has answered with a redirect. Browsers hide its status and its target, " +
-	"so add --include to the command for curl to see them.";
+	"so use curl --include to see them.";
 const INCOMPLETE = {
 	open: "The response is still arriving. Choose Stop to close it.",
 	stopped: "You have stopped the response before its end.",
 	cut: "The body was cut off, or does not fit its Content-Encoding.",
-	large: "The body is too large for the console. Use the command for curl to get all of it.",
+	large: "The body is too large for the console. Use curl to get all of it.",
 };
 
 let showsHeaders = false; // The user's choice holds for the next answers.
 
-const textBox = (text, tone = "") => el("pre", { className: `fn-text ${tone}`, tabIndex: 0 }, text);
+const textBox = (text, kind = "") => el("pre", { className: `fn-text ${kind}`, tabIndex: 0 }, text);
 const remark = text => el("p", "fn-padded", small(text));
 
-function show(verdict, parts, foot) {
-	fill($("fn-verdict"), verdict);
-	$("fn-answer-parts").replaceChildren(...parts);
-	$("fn-answer-foot").replaceChildren(...foot);
-}
-
-export function showNoAnswer(status, tone, text = "") {
-	show(status ? [el("span", `mark ${tone}`, status)] : [], text ? [remark(text)] : [], []);
+/** @returns {AnswerView} */
+export function describeNoAnswer(status, tone, text = "") {
+	return { tone, status, detail: "", parts: text ? [remark(text)] : [], foot: [] };
 }
 
 /** @param {Headers} headers */
@@ -44,10 +39,8 @@ function verdictOf({ response: { status, statusText, headers }, state, ms }) {
 	const tone = status < 400 ? "good" : status < 500 ? "busy" : "bad";
 	const version = headers.get("JSL-Version");
 	const ran = version ? [startOf(headers), `version ${version}`] : [];
-	return [
-		el("span", `mark ${tone}`, `${status} ${statusText}`.trim()),
-		small([state === "open" ? "streaming" : duration(ms), ...ran].join(" · ")),
-	];
+	const detail = [state === "open" ? "streaming" : duration(ms), ...ran].join(" · ");
+	return { tone, status: `${status} ${statusText}`.trim(), detail };
 }
 
 /** @param {Headers} headers */
@@ -88,13 +81,13 @@ function bodyParts({ response: { headers }, bytes, state }) {
 		isBinary && "The body is not text.",
 		shown < bytes.length && `These are the first ${size(shown)}. Download has the rest.`,
 	].filter(Boolean);
-	const box = Object.assign(textBox(text), { id: "fn-answer-body" });
+	const box = textBox(text, "fn-body");
 	return remarks.length ? [remark(remarks.join(" ")), box] : [box];
 }
 
 /**
  * @param {CallAnswer} answer
- * @param {OpenFunction} fn
+ * @param {FunctionVersion} fn
  */
 function footOf({ response: { headers }, bytes }, fn) {
 	const parts = [];
@@ -114,10 +107,12 @@ function footOf({ response: { headers }, bytes }, fn) {
 
 /**
  * @param {CallAnswer} answer
- * @param {OpenFunction} fn
+ * @param {FunctionVersion} fn
+ * @returns {AnswerView}
  */
-export function showAnswer(answer, fn) {
+export function describeAnswer(answer, fn) {
 	const { type, headers } = answer.response;
-	if (type === "opaqueredirect") showNoAnswer("Redirect", "good", REDIRECT);
-	else show(verdictOf(answer), [headerList(headers), ...bodyParts(answer)], footOf(answer, fn));
+	if (type === "opaqueredirect") return describeNoAnswer("Redirect", "good", REDIRECT);
+	const parts = [headerList(headers), ...bodyParts(answer)];
+	return { ...verdictOf(answer), parts, foot: footOf(answer, fn) };
 }

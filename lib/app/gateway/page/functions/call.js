@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The Call tab. It bypasses request() of api.js, because every status is an answer here.
-import { authorization } from "../api.js";
-import { $, fill } from "../dom.js";
+import { $, el, fill, small } from "../dom.js";
 import { visible } from "../format.js";
 import { copy } from "../transfer.js";
-import { showAnswer, showNoAnswer } from "./answer.js";
+import { describeAnswer, describeNoAnswer } from "./answer.js";
 import { current } from "./current.js";
-import { curlCommand, parseCall, takesBody } from "./message.js";
+import { METHODS, curlCommand, parseCall, requestOf, takesBody } from "./message.js";
 import { receive } from "./receive.js";
 
 const COMMAND_CHARS = 2000;
@@ -56,24 +55,15 @@ function showCommand() {
 	if ($("fn-curl").textContent !== text) $("fn-curl").textContent = text;
 }
 
-/** @param {CallRequest} call */
-function requestOf({ url, method, headers, body }, signal) {
-	const request = new Request(url, {
-		method,
-		headers,
-		body: takesBody(method) ? new Blob([body]) : null,
-		signal,
-		cache: "no-store",
-		// A redirect could send the user's key to any route of the gateway.
-		redirect: "manual",
-		referrerPolicy: "same-origin",
-	});
-	const dropped = headers.find(([name]) => !request.headers.has(name));
-	if (dropped) throw Error(`A browser may not set ${dropped[0]}. Use the command for curl.`);
-	for (const [name, value] of Object.entries(authorization()))
-		if (!request.headers.has(name)) request.headers.set(name, value);
-	return request;
+/** @param {AnswerView} view */
+function showAnswer({ tone, status, detail, parts, foot }) {
+	const marks = [status && el("span", `mark ${tone}`, status), detail && small(detail)];
+	fill($("fn-verdict"), marks.filter(Boolean));
+	$("fn-answer-parts").replaceChildren(...parts);
+	$("fn-answer-foot").replaceChildren(...foot);
 }
+
+const showNoAnswer = (status, tone, text) => showAnswer(describeNoAnswer(status, tone, text));
 
 /** @param {AbortController | null} next */
 function setStopper(next) {
@@ -87,7 +77,7 @@ async function send() {
 	const mine = new AbortController();
 	const fn = current();
 	const show = answer => {
-		if (stopper === mine) showAnswer(answer, fn);
+		if (stopper === mine) showAnswer(describeAnswer(answer, fn));
 	};
 	setStopper(mine);
 	showNoAnswer("Calling…", "busy");
@@ -142,6 +132,7 @@ export const callTab = {
 	},
 };
 
+$("fn-method").append(...METHODS.map(method => new Option(method)));
 $("fn-request").oninput = showRequest;
 $("fn-request").onsubmit = event => {
 	event.preventDefault();

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Turns the fields of the Call tab into a request, and into a command for curl.
-import { hasKey } from "../api.js";
+// Turns the fields of a request form into a request, and into a command for curl.
+import { authorization, hasKey } from "../api.js";
 import { urlOf } from "./routes.js";
 
 const HEADER = /^([\w!#$%&'*+.^`|~-]+):\s*(.*)$/;
 const HEADER_VALUE = /^[\t\x20-\x7e]*$/;
 const PLAIN_WORD = /^[\w@%+=:,./-]+$/;
+
+export const METHODS = ["GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS"];
 
 export const takesBody = method => method !== "GET" && method !== "HEAD";
 
@@ -47,6 +49,25 @@ export function parseCall({ target, method, path, headers: text, body }) {
 	if (isJson(sent) && !new Headers(headers).has("Content-Type"))
 		headers.push(["Content-Type", "application/json"]);
 	return { url: urlBelow(target, path), method, headers, body: sent };
+}
+
+/** @param {CallRequest} call */
+export function requestOf({ url, method, headers, body }, signal) {
+	const request = new Request(url, {
+		method,
+		headers,
+		body: takesBody(method) ? new Blob([body]) : null,
+		signal,
+		cache: "no-store",
+		// A redirect could send the user's key to any route of the gateway.
+		redirect: "manual",
+		referrerPolicy: "same-origin",
+	});
+	const dropped = headers.find(([name]) => !request.headers.has(name));
+	if (dropped) throw Error(`A browser may not set ${dropped[0]}. Use curl instead.`);
+	for (const [name, value] of Object.entries(authorization()))
+		if (!request.headers.has(name)) request.headers.set(name, value);
+	return request;
 }
 
 const quote = word => (PLAIN_WORD.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);

@@ -101,6 +101,12 @@ interface FunctionInstance extends Record<"age_ms" | "memory_mb" | "running" | "
 	image_bytes?: number;
 }
 
+/** A response as the Call tab and the Run view show it. */
+interface AnswerView extends Record<"tone" | "status" | "detail", string> {
+	parts: Node[];
+	foot: Node[];
+}
+
 type ThreadDump = Partial<Record<"text" | "error", string>>;
 
 interface Follower {

@@ -2,7 +2,17 @@
 // The Jobs view.
 import { json } from "../api.js";
 import { $, action, el, fill, fillRows, row, small, wide } from "../dom.js";
-import { date, duration, firstLine, megabytes, tone, visible, waitsFor, words } from "../format.js";
+import {
+	date,
+	duration,
+	firstLine,
+	lacksMain,
+	megabytes,
+	tone,
+	visible,
+	waitsFor,
+	words,
+} from "../format.js";
 import { mayUse } from "../functions/routes.js";
 import { poll } from "../poll.js";
 import { isAdmin, keyName, onUserChange, owns, signedIn } from "../session.js";
@@ -54,20 +64,28 @@ function jobButton(job) {
 	return el("button", { value: id, onclick }, ended ? "Run again" : "Cancel");
 }
 
+/**
+ * Code without a main method, such as a handler, has not failed unless a task or a function was
+ * meant to run it.
+ * @param {Job} job
+ */
+function outcomeOf(job) {
+	if (!job.function && lacksMain(job))
+		return { mark: el("span", "mark", "compiles"), detail: "not run: it has no main method" };
+	const mark = el("span", `mark ${tone(job.status)}`, words(job.status));
+	return { mark, detail: waitsFor(job) || firstLine(job.message) };
+}
+
 /** @param {Job} job */
 function jobRow(job) {
 	const { id, timing } = job;
 	const link = el("a", { href: `#run/${id}` }, visible(job.label ?? id.slice(0, 8)));
 	const isRedacted = job.task && job.key === keyName(); // A student gets no run time.
 	const origin = [job.function, !owns(job) || isAdmin() ? job.key : null].filter(Boolean);
+	const { mark, detail } = outcomeOf(job);
 	return row(
-		el("span", `mark ${tone(job.status)}`, words(job.status)),
-		[
-			link,
-			" ",
-			small(waitsFor(job) || firstLine(job.message)),
-			el("small", "narrow", origin.join(" · ")),
-		],
+		mark,
+		[link, " ", small(detail), el("small", "narrow", origin.join(" · "))],
 		wide(job.function),
 		el("td", "wide jobs-key", job.key),
 		wide(job.ended && !isRedacted ? duration(timing.compile_ms + timing.run_ms) : ""),

@@ -21,7 +21,7 @@ const HANDLER = `import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import java.io.IOException;
 
-/** Choose Deploy, and this class answers HTTP. It stays warm between calls. */
+/** Run sends this class an HTTP request, and Deploy gives it a URL. */
 public class Hello implements HttpHandler {
     private int calls;
 
@@ -94,7 +94,7 @@ export const EMPTY_PROGRAM = { source: EMPTY };
 
 export const EXAMPLES = [
 	{ title: "Sum", about: "A program that reads its input", request: FIRST_PROGRAM },
-	{ title: "Web service", about: "A handler to deploy", request: { source: HANDLER } },
+	{ title: "Web service", about: "A handler for HTTP requests", request: { source: HANDLER } },
 	{
 		title: "Leap years",
 		about: "A program with tests, and a bug to find",

@@ -17,6 +17,7 @@ let extras = {}; // the fields of an opened request that have no control
 let shownMode = "input";
 
 export const mode = () => shownMode;
+export const extraFields = () => extras;
 
 export const setMode = choice($("mode"), value => {
 	shownMode = value;
@@ -141,7 +142,10 @@ export function readForm() {
 	return { files: readFiles(), stdin, args, cases, jdk, extras };
 }
 
-/** @param {RunForm} form */
+/**
+ * The view gets the event "draft" afterwards.
+ * @param {RunForm} form
+ */
 export function writeForm(form) {
 	writeFiles(form.files);
 	setCases(form.cases);
@@ -151,6 +155,7 @@ export function writeForm(form) {
 	$("stdin").value = form.stdin;
 	$("args").value = form.args;
 	setExtras(form.extras);
+	$("view-run").dispatchEvent(new Event("draft"));
 }
 
 /** The request with these cases. A field that is undefined does not reach the JSON. */

@@ -12,8 +12,11 @@ let setting = { address: "run", verb: "Run", samples: [] };
 let id = ""; // of the job that is shown; "" until the gateway has named it
 let busy = false;
 let control = new AbortController();
+/** @type {AbortController | null} Stops a run that has no job. */
+let stopper = null;
 
 export const shownJob = () => id;
+export const showsRunWithoutJob = () => stopper !== null;
 export const isBusy = () => busy;
 export const reportWait = error => say("busy", "Waiting…", error.message);
 
@@ -43,6 +46,8 @@ export function showAddress() {
 /** Stops following the job, and shows a text in place of its verdict. */
 export function reset(head = "Output", detail = "") {
 	control.abort();
+	stopper?.abort();
+	stopper = null;
 	control = new AbortController();
 	clear();
 	setState("", false);
@@ -84,8 +89,21 @@ export function start(request) {
 	});
 }
 
+/** @param {(signals: RunSignals) => Promise<void>} work shows its own result and errors */
+export async function runWithoutJob(work) {
+	reset("Waiting…");
+	setState("", true);
+	showAddress();
+	$("result").scrollIntoView({ block: "nearest" });
+	const { signal } = control;
+	stopper = new AbortController();
+	await work({ stopped: stopper.signal, replaced: signal });
+	if (!signal.aborted) setState("", false);
+}
+
 export async function stop() {
-	if (id) await retry(() => cancel(id), control.signal, reportWait);
+	if (stopper) stopper.abort();
+	else if (id) await retry(() => cancel(id), control.signal, reportWait);
 	else reset("Stopped waiting", "If the job has reached the cluster, Jobs lists it.");
 }
 

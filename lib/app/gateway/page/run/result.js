@@ -2,14 +2,22 @@
 // Shows the events of a job as a verdict, messages of the compiler, cases and output.
 import { $, el, fill, small } from "../dom.js";
 import { isHandler } from "../editor/java.js";
-import { count, duration, firstLine, megabytes, tone, waitsFor, words } from "../format.js";
+import {
+	count,
+	duration,
+	firstLine,
+	lacksMain,
+	megabytes,
+	tone,
+	waitsFor,
+	words,
+} from "../format.js";
+import { mayDeploy } from "../session.js";
 import { download } from "../transfer.js";
 import { addCase, casesAsText, showCases } from "./cases.js";
 import { showDiagnostics } from "./diagnostics.js";
 import { sourcesOf } from "./form.js";
 import { clearOutput, draw, outputAsText, print } from "./output.js";
-
-const NO_MAIN = "has no public static void main";
 
 let started; // of the run whose output is shown
 let compilerText = "";
@@ -30,10 +38,8 @@ export function clear() {
 	showDiagnostics([], []);
 	showCases([]);
 	clearOutput();
+	$("response").replaceChildren();
 }
-
-/** @param {Job} job */
-export const lacksMain = job => [job, ...job.cases].some(run => run.message?.includes(NO_MAIN));
 
 /**
  * @param {Diagnostic[]} diagnostics
@@ -51,12 +57,9 @@ export function showCompileError(diagnostics, message, request) {
 
 /** A job has no main method to start in a handler, but it has checked the code. */
 function showHandler() {
-	const onclick = () => $("deploy").click();
 	say("good", "Compiles");
-	advise(
-		el("span", "", "A handler runs when it is called. Deploy it, and it gets an address."),
-		el("button", { className: "framed deploys", onclick }, "Deploy this handler…"),
-	);
+	if (mayDeploy()) advise("Choose Run to send this handler a request.");
+	else advise("A handler must be deployed to run, and your API key may not deploy.");
 }
 
 /** @param {Job} job */

@@ -3,13 +3,13 @@
 import { json } from "../api.js";
 import { $, action, el, fillRows, row, small } from "../dom.js";
 import { labelOf, sources } from "../editor/files.js";
-import { count, duration, tone, visible, words } from "../format.js";
+import { count, duration, lacksMain, tone, visible, words } from "../format.js";
 import { keyName, onAbout, owns } from "../session.js";
 import { textBlock } from "./cases.js";
 import { EMPTY_PROGRAM } from "./examples.js";
 import { mode, setMode, sourcesOf } from "./form.js";
 import { isBusy, reset, setSetting, showAddress, shownJob, start } from "./job.js";
-import { advise, lacksMain } from "./result.js";
+import { advise } from "./result.js";
 import { loadFunction, loadRequest, showJob } from "./stored.js";
 import { enter, offer, setOrigin } from "./workspace.js";
 

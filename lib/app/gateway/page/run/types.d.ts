@@ -5,6 +5,8 @@ interface Controls {
 	jdk: HTMLSelectElement;
 	link: HTMLButtonElement;
 	picker: HTMLInputElement;
+	request: HTMLFormElement;
+	"request-method": HTMLSelectElement;
 	stdin: HTMLTextAreaElement;
 }
 
@@ -59,6 +61,13 @@ interface Setting {
 	verb: string;
 	samples: TestCase[];
 	ended?: (job: Job, request: any) => void;
+}
+
+interface RunSignals {
+	/** The user has chosen Stop, or the run is replaced. */
+	stopped: AbortSignal;
+	/** The view shows something else, so the run must not draw any more. */
+	replaced: AbortSignal;
 }
 
 interface OpenTask {

@@ -10,7 +10,17 @@ import { keyName, onAbout, signedIn } from "../session.js";
 import { saveFile } from "./disk.js";
 import { EXAMPLES, FIRST_PROGRAM } from "./examples.js";
 import { addJdk, jobRequest } from "./form.js";
-import { isBusy, reset, setSetting, showAddress, shownJob, start, stop } from "./job.js";
+import {
+	isBusy,
+	reset,
+	setSetting,
+	showAddress,
+	shownJob,
+	showsRunWithoutJob,
+	start,
+	stop,
+} from "./job.js";
+import { preview, usesPreview } from "./preview.js";
 import { say } from "./result.js";
 import { openFunction, openJob } from "./stored.js";
 import { isSolving, leaveTask, openAttempt, openTask, trialRequest } from "./task.js";
@@ -96,7 +106,7 @@ async function runOrStop() {
 	const hasCode = sources().length || request["function"] || request["archive"];
 	if (!hasCode) throw Error("Write a program first.");
 	visit.abort(); // A job that is still being opened would replace this one.
-	await start(request);
+	await (usesPreview() ? preview() : start(request));
 }
 
 function onShortcut(event) {
@@ -110,7 +120,7 @@ function onShortcut(event) {
 /** Another student has another draft and best result, and another key may not read the job. */
 function reopen() {
 	const job = isSolving() ? "" : shownJob();
-	if (job) reset();
+	if (job || showsRunWithoutJob()) reset();
 	if ($("view-run").hidden) return;
 	if (job) open({ ...shownAddress, name: "run", parts: [job] });
 	else if (isSolving()) open({ ...shownAddress, parts: [shownAddress.parts[0]] });
