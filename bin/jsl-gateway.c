@@ -10,7 +10,7 @@ static const struct program program = {
 	.name = "jsl-gateway",
 	.which = PROGRAM_GATEWAY,
 	.help = "usage: jsl-gateway --config FILE --id N [options]\n"
-		"       jsl-gateway --dev [--http ADDR:PORT] [options]\n"
+		"       jsl-gateway --dev [--data-dir DIR] [--http ADDR:PORT] [options]\n"
 		"\n"
 		"The HTTP gateway of a jsl cluster: POST Java source to /compileandrun.\n"
 		"\n"
@@ -20,7 +20,7 @@ static const struct program program = {
 		"                    /var/lib/jsl as root, else ~/.local/state/jsl)\n"
 		"  --log-dir DIR     write logs to DIR (default: DATADIR/log)\n"
 		"  --dev             run a one-peer cluster in this process, on\n"
-		"                    127.0.0.1:8888; its data is removed at the end\n"
+		"                    127.0.0.1:8888; only --data-dir keeps its data\n"
 		"  --http ADDR:PORT  with --dev: the loopback address to listen on\n"
 		"  --network HOST:PORT\n"
 		"                    with --dev: allow this destination; HOST may be *\n"
@@ -79,10 +79,10 @@ int main(int argc, char **argv)
 
 	if (r >= 0)
 		return r;
-	if (o.dev && (o.config != NULL || o.id != 0 || o.data_dir != NULL))
+	if (o.dev && (o.config != NULL || o.id != 0))
 		return options_wrong(&program,
 				     "--dev goes with --http, --network, --loopback, "
-				     "--set, --log-dir and -v only");
+				     "--set, --data-dir, --log-dir and -v only");
 	if (!o.dev && (o.config == NULL || o.id == 0))
 		return options_wrong(&program,
 				     "--config FILE and --id N are needed, or --dev");

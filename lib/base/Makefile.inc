@@ -42,6 +42,7 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/compare.c \
 	%D%/credential.c %D%/credential.h \
 	%D%/destination.c \
+	%D%/dev_marker.h \
 	%D%/encoding.c %D%/encoding.h \
 	%D%/excerpt.c \
 	%D%/format.c \

@@ -36,6 +36,7 @@ cluster_tests = \
 	%D%/attack.sh \
 	%D%/clock_steps.sh \
 	%D%/dev.sh \
+	%D%/dev_data.py \
 	%D%/http_rows.sh \
 	%D%/https.sh \
 	%D%/java_rows.sh \

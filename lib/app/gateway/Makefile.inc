@@ -7,6 +7,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	lib/app/store/backup/libjsl-backup.la $(JANSSON_LIBS) $(ZLIB_LIBS)
 %C%_libjsl_gateway_la_SOURCES = \
 	%D%/dev.c %D%/dev.h \
+	%D%/dev_data.c %D%/dev_data.h \
 	%D%/dev_dir.c %D%/dev_dir.h \
 	%D%/gateway.c %D%/gateway.h \
 	%D%/node.c %D%/node.h \

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A whole cluster in one process: a normal peer and a normal gateway share one loop and
- * communicate over loopback. Their state is in a temporary directory; see dev_dir.h.
+ * communicate over loopback. Their state is in a temporary directory (dev_dir.h), or in
+ * the directory of --data-dir (dev_data.h).
  */
 
 #include "config.h"
@@ -15,6 +16,7 @@
 #include <event2/util.h>
 
 #include "app/gateway/dev.h"
+#include "app/gateway/dev_data.h"
 #include "app/gateway/dev_dir.h"
 #include "app/gateway/gateway.h"
 #include "app/gateway/node.h"
@@ -45,7 +47,6 @@ struct dev {
 	struct daemon_node peer_node, gateway_owner;
 	struct peer_store store;
 	struct gateway_node gateway;
-	struct dev_dir dir;
 };
 
 /* Stop the gateway first, while the peer still runs its programs. */
@@ -64,11 +65,10 @@ static void gateway_left(struct daemon_node *n)
 }
 
 /* The options of a node in a cluster whose only voter is @peer. */
-static void node_opts(struct dev *v, struct daemon_node *n,
-		      const struct jsl_node_peer *peer, struct jsl_node_opts *ret_opts)
+static void node_opts(struct daemon_node *n, const struct jsl_node_peer *peer,
+		      struct jsl_node_opts *ret_opts)
 {
 	daemon_node_opts(n, ret_opts);
-	ret_opts->data_dir = v->dir.path;
 	ret_opts->peers = peer;
 	ret_opts->n_peers = 1;
 }
@@ -89,14 +89,27 @@ static int try_address(const char *text)
 	return 0;
 }
 
-/* Prints a command that serves at @http, and allows functions what @o allows them. */
+static void print_option(const char *name, const char *value)
+{
+	fprintf(stderr, " %s '", name);
+	for (; *value != '\0'; value++)
+		if (*value == '\'')
+			fputs("'\\''", stderr);
+		else
+			fputc(*value, stderr);
+	fputc('\'', stderr);
+}
+
+/* Prints a command that serves at @http, with the data and the settings of @o. */
 static void print_command(const struct options *o, const char *http)
 {
 	fprintf(stderr, "    jsl-gateway --dev --http %s", http);
+	if (o->data_dir != NULL)
+		print_option("--data-dir", o->data_dir);
 	for (size_t i = 0; i < o->network.n; i++)
-		fprintf(stderr, " --network '%s'", o->network.items[i]);
+		print_option("--network", o->network.items[i]);
 	for (size_t i = 0; i < o->set.n; i++)
-		fprintf(stderr, " --set '%s'", o->set.items[i]);
+		print_option("--set", o->set.items[i]);
 	fprintf(stderr, "%s\n", o->loopback ? " --loopback" : "");
 }
 
@@ -132,11 +145,11 @@ static int start_nodes(struct dev *v)
 	struct jsl_node_opts opts;
 	struct jsl_addr http;
 
-	node_opts(v, &v->peer_node, &peer, &opts);
+	node_opts(&v->peer_node, &peer, &opts);
 	if (peer_store_init(&v->store, &v->peer_node, &opts) != 0)
 		return 1;
 	peer.addr = jsl_node_addr(v->peer_node.node);
-	node_opts(v, &v->gateway_owner, &peer, &opts);
+	node_opts(&v->gateway_owner, &peer, &opts);
 	v->gateway_owner.on_left = gateway_left;
 	if (gateway_node_init(&v->gateway, &v->gateway_owner, &opts) != 0) {
 		suggest_port(v->daemon.options, v->gateway_conf.http);
@@ -145,12 +158,13 @@ static int start_nodes(struct dev *v)
 	http = jsl_gateway_addr(v->gateway.gateway);
 	printf("serving on http://%s\n", jsl_addr_str(&http, text));
 	printf("the web page is at http://%s/\n", text);
+	if (v->daemon.options->data_dir == NULL)
+		puts("all data is deleted at exit; use --data-dir DIR to keep it");
 	return 0;
 }
 
-static int serve(struct dev *v, const struct options *o, struct jsl_addr http)
+static int serve(struct dev *v, const char *logs, struct jsl_addr http)
 {
-	const char *logs = o->log_dir != NULL ? o->log_dir : v->dir.path;
 	struct daemon *d = &v->daemon;
 	int r = 1;
 
@@ -168,6 +182,30 @@ static int serve(struct dev *v, const struct options *o, struct jsl_addr http)
 	peer_store_deinit(&v->store);
 	daemon_deinit(d);
 	return r;
+}
+
+static int serve_temporary(struct dev *v, const struct options *o, struct jsl_addr http)
+{
+	struct dev_dir dir;
+	int r = dev_dir_init(&dir);
+
+	if (r < 0)
+		return daemon_fail(v->daemon.program, "cannot make the directory %s: %s",
+				   dir.path, strerror(-r));
+	snprintf(v->daemon.paths.data, sizeof(v->daemon.paths.data), "%s", dir.path);
+	r = serve(v, o->log_dir != NULL ? o->log_dir : dir.path, http);
+	dev_dir_deinit(&dir);
+	return r;
+}
+
+static int serve_persistent(struct dev *v, const struct options *o, struct jsl_addr http)
+{
+	struct daemon *d = &v->daemon;
+	jsl_autoclose int lock = dev_data_lock(d->program, o->data_dir);
+
+	if (lock < 0 || daemon_paths(&d->paths, d->program, o) != 0)
+		return 1;
+	return serve(v, d->paths.log, http);
 }
 
 /* Returns 0, or 1 after a line on stderr. */
@@ -239,13 +277,13 @@ int dev_run(const struct program *p, const struct options *o)
 			"--http %s: must be a loopback address and port, as in "
 			"127.0.0.1:8888",
 			o->http);
-	r = dev_dir_init(&v.dir);
-	if (r < 0)
-		return daemon_fail(p->name, "cannot make the directory %s: %s",
-				   v.dir.path, strerror(-r));
 	v.daemon.conf = conf = daemon_load_conf(p->name, NULL);
-	r = conf != NULL && configure(conf, p->name, o) == 0 ? serve(&v, o, http) : 1;
+	if (conf == NULL || configure(conf, p->name, o) != 0)
+		r = 1;
+	else if (o->data_dir != NULL)
+		r = serve_persistent(&v, o, http);
+	else
+		r = serve_temporary(&v, o, http);
 	jsl_conf_free(conf);
-	dev_dir_deinit(&v.dir);
 	return r;
 }

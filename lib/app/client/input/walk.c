@@ -15,6 +15,7 @@
 #include "app/client/base/print.h"
 #include "app/client/input/walk.h"
 #include "base/cleanup.h"
+#include "base/dev_marker.h"
 
 #define NAMES_MAX 100000
 
@@ -59,6 +60,13 @@ static bool is_folder(const struct level *l, const char *name)
 	return client_is_directory(path);
 }
 
+static bool is_dev_data(const char *path)
+{
+	jsl_autofree char *marker = client_format("%s" JSL_DEV_MARKER, path);
+
+	return access(marker, F_OK) == 0;
+}
+
 static int visit_entries(struct walker *w, struct level *l)
 {
 	jsl_autofree char **files = client_alloc((l->n_entries + 1) * sizeof(*files));
@@ -77,7 +85,8 @@ static int visit_entries(struct walker *w, struct level *l)
 	for (size_t i = 0; r == 0 && i < n_folders; i++) {
 		jsl_autofree char *path = client_format("%s%s/", folder.path, folders[i]);
 
-		r = walk_folder(w, l, path);
+		if (!is_dev_data(path))
+			r = walk_folder(w, l, path);
 	}
 	return r;
 }

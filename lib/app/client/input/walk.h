@@ -5,7 +5,7 @@
 /*
  * Visits a directory and then its folders, in natural order: 2 before 10. Links are
  * followed. Hidden names are left out, such as .git, or the ._1.in that macOS puts into
- * archives.
+ * archives. Folders with the data of jsl-gateway --dev are always left out.
  */
 
 #include <stdbool.h>
