@@ -20,7 +20,7 @@ CLEANFILES =
 SUFFIXES =
 EXTRA_DIST = README COPYING NEWS .clang-format .prettierrc.json bootstrap check.sh demo.sh \
 	.containerignore deploy/Containerfile deploy/jsl-node.sh deploy/kubernetes/jsl.yaml \
-	deploy/Caddyfile deploy/nginx.conf deploy/prometheus-rules.yml
+	deploy/nginx.conf deploy/prometheus-rules.yml
 
 # make dist gives the same bytes each time: files in one order, of one owner and
 # mode, and of the time of the commit, or of the tarball that they came from (which may
@@ -41,6 +41,7 @@ include $(srcdir)/share/Makefile.inc
 include $(srcdir)/doc/Makefile.inc
 include $(srcdir)/man/Makefile.inc
 include $(srcdir)/systemd/Makefile.inc
+include $(srcdir)/deploy/setup/Makefile.inc
 include $(srcdir)/tests/Makefile.inc
 include $(srcdir)/examples/Makefile.inc
 include $(srcdir)/bench/Makefile.inc

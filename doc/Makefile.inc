@@ -26,6 +26,7 @@ dist_docoperations_DATA = \
 	%D%/operations/install.md \
 	%D%/operations/kubernetes.md \
 	%D%/operations/monitoring.md \
+	%D%/operations/production.md \
 	%D%/operations/recovery.md \
 	%D%/operations/security.md \
 	%D%/operations/sizing.md \

@@ -2,28 +2,33 @@
 # configuration to start with, which is never written over.
 EXTRA_DIST += \
 	%D%/check.sed \
+	%D%/jsl-backup.service.in \
+	%D%/jsl-backup.timer \
 	%D%/jsl-gateway.service.in \
 	%D%/jsl-peer.service.in \
 	%D%/jsl.apparmor.in \
 	%D%/jsl.conf \
 	%D%/sysusers.d/jsl.conf
 
-units = %D%/jsl-gateway.service %D%/jsl-peer.service %D%/jsl-peer-check.service
+fill_in = sed -e 's|@bindir[@]|$(bindir)|' -e 's|@sysconfdir[@]|$(sysconfdir)|' \
+	-e 's|@setupdir[@]|$(setupdir)|' -e 's|@VERSION[@]|$(VERSION)|'
+
+units = %D%/jsl-backup.service %D%/jsl-gateway.service %D%/jsl-peer.service \
+	%D%/jsl-peer-check.service
 CLEANFILES += $(units) %D%/jsl.apparmor
 SUFFIXES += .service.in .service
 .service.in.service:
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
-	sed -e 's|@bindir[@]|$(bindir)|' -e 's|@sysconfdir[@]|$(sysconfdir)|' $< >$@
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(fill_in) $< >$@
 %D%/jsl-peer-check.service: %D%/jsl-peer.service %D%/check.sed
 	$(AM_V_GEN)sed -f $(srcdir)/%D%/check.sed %D%/jsl-peer.service >$@
 
 # The profile is for systems with AppArmor 4; doc/operations/install.md says how to load it.
 pkgdata_DATA += %D%/jsl.apparmor
 %D%/jsl.apparmor: %D%/jsl.apparmor.in
-	$(AM_V_GEN)$(MKDIR_P) %D% && sed -e 's|@bindir[@]|$(bindir)|' $(srcdir)/%D%/jsl.apparmor.in >$@
+	$(AM_V_GEN)$(MKDIR_P) %D% && $(fill_in) $(srcdir)/%D%/jsl.apparmor.in >$@
 
 if HAVE_SYSTEMD
-systemdsystemunit_DATA = $(units)
+systemdsystemunit_DATA = $(units) %D%/jsl-backup.timer
 sysusersdir = $(prefix)/lib/sysusers.d
 sysusers_DATA = %D%/sysusers.d/jsl.conf
 endif

@@ -7,6 +7,7 @@ debian_files = \
 	debian/jsl-client.docs \
 	debian/jsl-client.install \
 	debian/jsl-common.README.Debian \
+	debian/jsl-common.dirs \
 	debian/jsl-common.docs \
 	debian/jsl-common.install \
 	debian/jsl-common.postinst \
@@ -48,6 +49,7 @@ check-deb:
 	$(in_release) $(srcdir)/tools/release/previous.sh --deb
 	$(srcdir)/%D%/clean_tree.sh $(CLEAN_TREE_ARGS) deb previous-deb
 .PHONY: deb check-deb
-tree_tests += %D%/install_extra.sh
+tree_tests += %D%/install_extra.sh %D%/setup_settings.sh
 EXTRA_DIST += %D%/clean_tree.sh %D%/enter.sh %D%/in_tree.sh %D%/install_extra.sh \
+	%D%/boot.sh %D%/production.sh %D%/production_page.sh %D%/setup_settings.sh \
 	%D%/upgraded.sh

@@ -8,6 +8,7 @@
 #  - With user namespaces the tests in debian/tests pass: examples link, a cluster runs.
 #  - Booted with systemd, the services run.
 #  - The packages of the previous version, in the directory OLD, upgrade to these (upgraded.sh).
+#  - The commands of doc/operations/production.md work (production.sh).
 #
 # After a purge nothing is left of the packages. The script needs root and the network. --tree keeps
 # the tree with the dependencies in DIR, and uses it the next time. --attack also sends the hostile
@@ -50,15 +51,10 @@ tmp=$(mktemp -d "${TMPDIR:-/var/tmp}/jsl-clean-tree.XXXXXX")
 trap 'rm -rf --one-file-system "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 tree=$tmp/tree
+# shellcheck source=boot.sh
+. "$here/boot.sh"
 
 say() { printf '\n== %s  (%s)\n' "$*" "$(date -u +%T)"; }
-
-# enter KIND COMMAND...: runs the command in the tree; see enter.sh.
-enter() {
-	how=$1
-	shift
-	sh "$here/enter.sh" "$how" "$tree" "$@"
-}
 
 # stage KIND STAGE...: runs a stage of in_tree.sh in the tree.
 stage() {
@@ -91,30 +87,6 @@ make_tree() {
 	enter root apt-get clean
 }
 
-# boot COMMAND: boots the tree with systemd, which runs the command and then powers off. Parts of
-# /proc/sys belong to the whole machine, so systemd-sysctl is masked.
-boot() {
-	unit=$tree/etc/systemd/system/jsl-tree
-	cat >"$unit.target" <<END
-[Unit]
-Wants=multi-user.target jsl-tree.service
-END
-	cat >"$unit.service" <<END
-[Unit]
-After=multi-user.target jsl-peer.service jsl-gateway.service
-[Service]
-Type=oneshot
-Environment=DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8 JSL_ATTACK=$attack
-ExecStart=$*
-ExecStopPost=/bin/sh -c "systemctl --no-block poweroff 2>/dev/null"
-StandardOutput=append:/root/jsl/out
-StandardError=inherit
-END
-	ln -s /dev/null "$tree/etc/systemd/system/systemd-sysctl.service"
-	enter boot /lib/systemd/systemd --unit=jsl-tree.target >"$tmp/log" 2>&1 || true
-	rm "$unit.target" "$unit.service" "$tree/etc/systemd/system/systemd-sysctl.service"
-}
-
 # compare WHEN N: fails if the list of files, accounts and packages is not the one from before the
 # installation, which added N entries.
 compare() {
@@ -128,13 +100,7 @@ compare() {
 
 # booted STAGE: runs a stage of in_tree.sh under systemd. The stage ends with a purge.
 booted() {
-	: >"$tree/root/jsl/out"
-	boot /root/jsl/in_tree.sh "$1"
-	cat "$tree/root/jsl/out"
-	grep -qx "$1: ok" "$tree/root/jsl/out" || {
-		tail -n 20 "$tmp/log"
-		exit 1
-	}
+	run_stage /root/jsl/in_tree.sh "$1"
 	compare "purged with systemd:" "$(wc -l <"$tmp/new")"
 }
 
@@ -176,4 +142,6 @@ say "The services"
 booted services
 say "An upgrade from the previous version"
 booted upgrade
+say "One production machine"
+"$here/production.sh" "$tree" "$tree/root/jsl/debs"
 say "The packages pass on $suite"

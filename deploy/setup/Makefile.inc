@@ -1,0 +1,14 @@
+# jsl-setup and the daily backup, which both need systemd.
+setup_data = %D%/conf.awk %D%/settings.sh deploy/Caddyfile
+setupdir = $(pkgdatadir)/setup
+EXTRA_DIST += %D%/backup.sh %D%/jsl-setup.sh $(setup_data)
+CLEANFILES += %D%/jsl-setup
+
+%D%/jsl-setup: %D%/jsl-setup.sh Makefile
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(fill_in) $< >$@
+
+if HAVE_SYSTEMD
+sbin_SCRIPTS = %D%/jsl-setup
+setup_SCRIPTS = %D%/backup.sh
+setup_DATA = $(setup_data)
+endif

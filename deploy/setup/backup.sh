@@ -1,0 +1,46 @@
+#!/bin/sh
+# SPDX-License-Identifier: BSD-2-Clause
+# backup.sh SYSCONFDIR: the program of jsl-backup.service; see jsl-setup(8). It saves the store and
+# the configuration in a new directory. Old backups are deleted only after a complete new backup.
+set -eu
+umask 077
+
+helpers=$(cd "$(dirname "$0")" && pwd)
+etc=$1
+conf=$etc/jsl/jsl.conf
+# shellcheck source=settings.sh
+. "$helpers/settings.sh"
+
+directory=${JSL_BACKUP_DIR:-/var/backups/jsl}
+keep=${JSL_BACKUP_KEEP:-7}
+gateway=$(section_of gateway 100)
+token_file=$(setting "$gateway" token-file)
+
+case $keep in
+0* | *[!0-9]*)
+	echo "JSL_BACKUP_KEEP is '$keep': set it to 1 or more in $etc/default/jsl-backup" >&2
+	exit 2
+	;;
+esac
+
+export JSL_GATEWAY="${JSL_GATEWAY:-http://$(setting "$gateway" http)}"
+if [ -n "$token_file" ]; then
+	JSL_TOKEN=$(first_token "$token_file")
+	export JSL_TOKEN
+fi
+
+mkdir -p "$directory"
+cd "$directory"
+rm -rf jsl-unfinished
+mkdir jsl-unfinished
+cp -a "$etc/jsl/." jsl-unfinished/etc
+jsl-client backup "$PWD/jsl-unfinished/jsl.backup"
+
+name=jsl-$(date -u +%Y%m%dT%H%M%S.%3NZ)
+mv -T jsl-unfinished "$name"
+ln -sfT "$name" latest
+sync -f .
+# The new backup is kept even if the clock has been set back.
+printf '%s\n' jsl-????????T??????.???Z | grep -vxF "$name" | sort -r | tail -n "+$keep" |
+	xargs -r rm -r
+echo "The backup is in $PWD/$name."

@@ -1,0 +1,237 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-2-Clause
+# production_page.sh STAGE: the part of production.sh that runs in the booted tree. A user with sudo
+# runs the commands of the page. Only the domain differs, so that Caddy issues its own certificates.
+set -Eeuo pipefail
+trap 'echo "FAILED: ${FUNCNAME[*]}, line $LINENO: $BASH_COMMAND"' ERR
+
+here=/root/jsl
+domain=jsl.localhost
+conf=/etc/jsl/jsl.conf
+caddyfile=/etc/caddy/Caddyfile
+project=/home/ada/hello
+
+# blocks LANGUAGE HEADING [PAGE]: prints the code blocks of a section, and fails if there are none.
+blocks() {
+	sed -n "/^#\+ $2\$/,/^#/p" "$here/${3:-production.md}" |
+		sed -n "/^ *\`\`\`$1\$/,/\`\`\`\$/p" | sed "s/jsl\.example\.org/$domain/g" | grep -v '```'
+}
+
+# as_user DIRECTORY: runs the commands on standard input.
+as_user() { runuser -l ada -c "cd $1; export DB_PASSWORD=sesame; set -exo pipefail; $(cat)"; }
+
+get() { curl -sS -m 60 --connect-to ::127.0.0.1: "$@"; }
+status_of() { get -o /dev/null -w '%{http_code}' "$@"; }
+call() { get -f --retry 30 --retry-delay 1 --retry-connrefused "https://hello.fn.$domain/"; }
+application_works() { [ "$(call)" = "rows sesame true" ]; }
+checksums() { find /etc/jsl /etc/caddy -type f -exec md5sum {} + | sort; }
+
+# fails_with TEXT COMMAND...
+fails_with() {
+	if "${@:2}" >/tmp/output 2>&1 || ! grep -F -- "$1" /tmp/output; then
+		cat /tmp/output
+		return 1
+	fi
+}
+
+# refuses TEXT ARGUMENT...: jsl-setup fails, and changes no file.
+refuses() {
+	before=$(checksums)
+	fails_with "$1" jsl-setup "${@:2}"
+	[ "$(checksums)" = "$before" ]
+}
+
+start_database() { systemd-run -q caddy respond --listen 127.0.0.1:5432 rows; }
+
+five_commands_publish_a_function() {
+	blocks sh 'Install and log in' >/tmp/install
+	blocks sh 'Deploy a public function' >/tmp/deploy
+	[ "$(cat /tmp/install /tmp/deploy | wc -l)" -le 5 ]
+	head -n -1 /tmp/install | as_user /srv/debs
+	# The system would already trust a public certificate authority.
+	cp /etc/jsl/caddy-root.crt /usr/local/share/ca-certificates
+	update-ca-certificates >/dev/null
+	tail -n 1 /tmp/install | as_user /srv/debs
+	as_user $project </tmp/deploy 2>&1 | tee /tmp/output
+	grep -qF "https://hello.fn.$domain/" /tmp/output
+	call
+	[ "$(status_of "http://hello.fn.$domain/")" = 308 ]
+}
+
+administration_needs_the_token() {
+	[ "$(status_of "https://$domain/keys")" = 401 ]
+	[ "$(status_of http://127.0.0.1:8013/logs/summary)" = 401 ]
+	[ "$(stat -c '%U %a' /etc/jsl/token /etc/jsl/secret | uniq)" = 'jsl 600' ]
+}
+
+application_gets_database_and_memory() {
+	cat >"$(find $project -name Hello.java)" <<'END'
+import com.sun.net.httpserver.*;
+
+public class Hello implements HttpHandler {
+	public void handle(HttpExchange x) throws java.io.IOException {
+		boolean hasHeap = Runtime.getRuntime().maxMemory() > 900 << 20;
+		try (var in = java.net.URI.create("http://localhost:5432/").toURL().openStream()) {
+			x.sendResponseHeaders(200, 0);
+			in.transferTo(x.getResponseBody());
+		}
+		x.getResponseBody().write((" " + System.getenv("DB_PASSWORD") + " " + hasHeap).getBytes());
+		x.close();
+	}
+}
+END
+	start_database
+	blocks conf 'Allow a database and more memory' >>$conf
+	blocks sh 'Allow a database and more memory' | as_user $project
+	application_works
+}
+
+function_survives_restart() {
+	systemctl restart caddy jsl-peer jsl-gateway
+	application_works
+}
+
+function_survives_reboot() {
+	start_database
+	application_works
+	systemctl is-active jsl-backup.timer
+}
+
+second_setup_changes_nothing() {
+	before=$(checksums)
+	jsl-setup "${domain^^}."
+	[ "$(checksums)" = "$before" ]
+}
+
+mistakes_change_nothing() {
+	for name in "https://$domain" "$domain:443" 10.0.0.11 'a b.test' $'a.test\nb.test' ''; do
+		refuses 'is not a DNS name' "$name"
+	done
+	fails_with 'needs root' runuser -u ada jsl-setup $domain
+	refuses 'would belong to a function' a.b.test --functions-domain b.test
+	echo 'colour = red' >>$conf
+	refuses colour $domain
+	echo "$domain" >>$caddyfile
+	sed -i '$d' $conf
+	refuses 'Caddy rejects' $domain
+	sed -i '$d' $caddyfile
+}
+
+new_domain_keeps_own_sites() {
+	printf '# Mine\n{\n\tlocal_certs\n}\nblog.test {\n\trespond blog\n}' >$caddyfile
+	jsl-setup jsl.example.org
+	domain=jsl.example.org application_works
+	[ "$(get https://blog.test/)" = blog ]
+	jsl-setup $domain
+	[ "$(grep -c 'jsl\.example\.org' $conf || true)" = 0 ]
+}
+
+backups_are_private_and_bounded() {
+	echo JSL_BACKUP_KEEP=2 >/etc/default/jsl-backup
+	for _ in 1 2 3; do
+		blocks sh 'Daily backups' | as_user $project
+	done
+	[ "$(stat -c '%U %a' /var/backups/jsl/jsl-* | xargs)" = 'root 700 root 700' ]
+}
+
+failed_backup_deletes_nothing() {
+	before=$(ls /var/backups/jsl/*/jsl.backup)
+	systemctl stop jsl-gateway
+	fails_with failed systemctl start jsl-backup
+	[ "$(ls /var/backups/jsl/*/jsl.backup)" = "$before" ]
+}
+
+# A new installation has no token, so Caddy must not lead to it.
+purge_unpublishes_the_gateway() {
+	apt-get purge 'jsl-*' >/dev/null
+	[ ! -e /etc/jsl ]
+	[ -z "$(find /etc/systemd -name 'jsl-backup*')" ]
+	blocks sh 'Install and log in' | sed -n 1p | as_user /srv/debs >/dev/null
+	fails_with curl: get "https://$domain/healthz"
+	[ "$(get https://blog.test/)" = blog ]
+}
+
+gateway_without_token_is_not_published() {
+	mkdir /run/systemd/system/jsl-{peer,gateway}.service.d
+	printf '[Service]\nBindReadOnlyPaths=/usr/share/jsl/jsl.conf:%s\n' $conf |
+		tee /run/systemd/system/jsl-{peer,gateway}.service.d/other.conf >/dev/null
+	systemctl daemon-reload
+	fails_with 'does not require a token' jsl-setup $domain
+	[ ! -e /etc/jsl/sites.caddy ]
+	rm -r /run/systemd/system/jsl-{peer,gateway}.service.d
+	systemctl daemon-reload
+}
+
+busy_port_is_reported() {
+	systemctl stop caddy
+	systemd-run -q -u other --socket-property ListenStream=443 sleep infinity
+	fails_with 'no other server uses the ports' jsl-setup $domain
+	[ ! -e /etc/jsl/sites.caddy ]
+	systemctl stop other.socket
+}
+
+backup_restores_a_new_installation() {
+	jsl-setup $domain
+	blocks sh 'Restore the latest backup' | as_user $project
+	application_works
+	echo 'jsl-client keys' | as_user $project
+}
+
+# Two more peers in this tree stand for the new machines. tests/integration/recipes tests the steps
+# that prepare such a machine.
+cluster_grows_to_three_voters() {
+	blocks conf 'Grow to three machines' >$conf
+	blocks conf 'Allow a database and more memory' >>$conf
+	for id in 1 2 3; do
+		ip address add 10.0.0.1$id/32 dev lo
+	done
+	for id in 2 3; do
+		systemctl cat jsl-peer | sed "s/\$JSL_PEER_ARGS/--id $id/" >/run/systemd/system/peer$id.service
+	done
+	{
+		echo 'set +o pipefail; export JSL_GATEWAY=http://127.0.0.1:8888 JSL_TOKEN_FILE=/etc/jsl/token'
+		blocks sh 'Conventions for the recipes' cluster.md
+		blocks sh 'Grow from one voter' cluster.md | sed 's/enable --now jsl-peer/start peer2 peer3/'
+	} | as_user $project
+	systemctl stop jsl-peer
+	application_works
+	echo 'jsl-client keys' | as_user $project
+	systemctl start jsl-backup
+}
+
+another_machine_takes_over() {
+	echo 'gateway 101 { address = "10.0.0.12:8100"  http = "127.0.0.1:8888" }' >>$conf
+	echo 'JSL_GATEWAY_ARGS="--id 101"' >/etc/default/jsl-gateway
+	echo 'JSL_PEER_ARGS="--id 2"' >/etc/default/jsl-peer
+	systemctl stop jsl-gateway peer2
+	jsl-setup $domain
+	application_works
+}
+
+run() {
+	for rule; do
+		echo "-- $rule"
+		$rule
+	done
+}
+
+first_boot() {
+	echo "127.0.0.1 $HOSTNAME" >>/etc/hosts
+	useradd -m -s /bin/bash ada
+	echo 'ada ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ada
+	install -d -o ada $project
+	run five_commands_publish_a_function administration_needs_the_token \
+		application_gets_database_and_memory function_survives_restart
+}
+
+second_boot() {
+	run function_survives_reboot second_setup_changes_nothing mistakes_change_nothing \
+		new_domain_keeps_own_sites backups_are_private_and_bounded \
+		failed_backup_deletes_nothing purge_unpublishes_the_gateway \
+		gateway_without_token_is_not_published busy_port_is_reported \
+		backup_restores_a_new_installation cluster_grows_to_three_voters \
+		another_machine_takes_over
+}
+
+"$1"
+echo "$1: ok"
