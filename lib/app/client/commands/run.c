@@ -29,6 +29,9 @@
 #define START_S	 3 /* the wait for a gateway that does not listen yet */
 #define FINISHED 1 /* stops the parser */
 
+/* The end of the message about a class without any method named main. */
+#define NO_MAIN "has no public static void main(String[])\n"
+
 struct run {
 	const struct client *c;
 	struct client_body body;
@@ -208,6 +211,38 @@ static int pass_cache(struct run *r)
 	return code;
 }
 
+/* ---- the command ---- */
+
+/* A guess, which only decides about a hint. */
+static bool may_be_handler(const json_t *request)
+{
+	static const char *const signs[] = {"HttpHandler", "handleRequest"};
+	const json_t *sources = json_object_get(request, "sources");
+
+	for (size_t i = 0; i < json_array_size(sources); i++)
+		for (size_t k = 0; k < JSL_COUNT(signs); k++)
+			if (strstr(client_string(json_array_get(sources, i), "text", ""),
+				   signs[k]) != NULL)
+				return true;
+	return false;
+}
+
+static int print_result(struct run *r, const struct client_line *line)
+{
+	const char *message = client_string(r->result, "message", "");
+
+	client_live_end(&r->live, r->result);
+	if (r->c->json || strstr(message, NO_MAIN) == NULL ||
+	    !may_be_handler(r->body.json))
+		return client_result_print(r->c, r->result, &r->body.project,
+					   r->live.out.printed.len,
+					   r->live.err.printed.len);
+	client_complain("this is a handler, which has no main() to run; deploy it with: "
+			"jsl-client deploy NAME %s%s",
+			line->words[1], line->n_words > 2 ? " ..." : "");
+	return client_result_code(r->result);
+}
+
 int client_run(const struct client *c, const struct client_line *line)
 {
 	unsigned start_ms = 1000 * jsl_min(c->retry_s, START_S);
@@ -231,9 +266,5 @@ int client_run(const struct client *c, const struct client_line *line)
 		code = fetch_result(&r);
 	if (code == 0 && is_stale(&r))
 		code = pass_cache(&r);
-	if (code != 0)
-		return code;
-	client_live_end(&r.live, r.result);
-	return client_result_print(c, r.result, &r.body.project, r.live.out.printed.len,
-				   r.live.err.printed.len);
+	return code != 0 ? code : print_result(&r, line);
 }
