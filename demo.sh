@@ -220,7 +220,8 @@ send() {
 }
 
 client() {
-	JSL_TOKEN_FILE='' timeout 60 "$bin/jsl-client" -g "$url" "$@" </dev/null
+	JSL_CONFIG_DIR=/dev/null JSL_TOKEN='' JSL_TOKEN_FILE='' \
+		timeout 60 "$bin/jsl-client" -g "$url" "$@" </dev/null
 }
 
 header() {

@@ -7,26 +7,44 @@
 #include "config.h"
 
 #include <stdlib.h>
+#include <string.h>
 
-#include "app/client/base/file.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/cli/options.h"
 #include "app/client/command.h"
-#include "base/cleanup.h"
-#include "base/credential.h"
+#include "app/client/login/target.h"
+#include "base/util.h"
 
 #define RETRY_S 60
+
+/* login selects its gateway itself, and the others send no request. */
+static bool needs_gateway(const struct client_line *line)
+{
+	static const char *const others[] = {"login", "logout", "gateways", "use",
+					     "init"};
+
+	for (size_t i = 0; i < JSL_COUNT(others); i++)
+		if (client_command_is(line, others[i]))
+			return false;
+	return true;
+}
+
+/* It is easy to forget a login, and to mistake production for jsl-gateway --dev. */
+static void announce_gateway(const struct client *c, const struct client_line *line)
+{
+	if (c->name == NULL || strcmp(c->name, CLIENT_LOCAL_NAME) == 0)
+		return;
+	if (client_command_deploys(line) || client_command_is(line, "rollback") ||
+	    client_command_is(line, "undeploy"))
+		client_complain("using the gateway %s (%s)", c->name, c->gateway);
+}
 
 static int run(const struct client_line *line)
 {
 	const json_t *options = line->options, *retry = client_option(line, "retry");
-	const char *token_file =
-		client_string(options, "token-file", getenv("JSL_TOKEN_FILE"));
-	jsl_autofree char *token = NULL;
-	jsl_autofree char *shown_url = NULL;
+	__attribute__((cleanup(client_target_deinit))) struct client_target target = {0};
 	struct client c = {
-		.url = client_string(options, "gateway", getenv("JSL_GATEWAY")),
 		.ca_file = client_string(options, "cacert", NULL),
 		.jdk = client_string(options, "jdk", NULL),
 		.outputs = client_string(options, "outputs", NULL),
@@ -35,16 +53,9 @@ static int run(const struct client_line *line)
 		.retry_s = retry != NULL ? (unsigned)json_integer_value(retry) : RETRY_S,
 	};
 
-	if (c.url == NULL || *c.url == '\0')
-		c.url = "http://127.0.0.1:8888";
-	shown_url = client_format("%s", c.url);
-	jsl_credential_strip_url(shown_url);
-	c.gateway = shown_url;
-	if (token_file != NULL && *token_file != '\0' &&
-	    client_token_read(token_file, &token) != 0)
+	if (needs_gateway(line) && client_target_select(&target, line, &c) != 0)
 		return CLIENT_EXIT_USAGE;
-	c.token = token;
-	c.token_file = token != NULL ? token_file : NULL;
+	announce_gateway(&c, line);
 	return client_command(&c, line);
 }
 

@@ -84,7 +84,8 @@ alone_tests = tests/apps/zero_downtime.py \
 	tests/integration/cgroup_v2.sh tests/apps/quick.sh tests/apps/quiet.sh tests/apps/smoke.sh
 
 test_env = JSL_BIN=$(abs_top_builddir)/bin JSL_SRC=$(abs_top_srcdir) \
-	JSL_BUILD=$(abs_top_builddir) CC='$(CC)' CXX='$(CXX)' $(python_env)
+	JSL_BUILD=$(abs_top_builddir) CC='$(CC)' CXX='$(CXX)' $(python_env) \
+	JSL_CONFIG_DIR=/dev/null JSL_TOKEN=
 
 # make check TESTS='tests/unit/test_base ...' runs these only.
 check-local:

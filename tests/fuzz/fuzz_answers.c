@@ -47,7 +47,9 @@ static const char *const commands[] = {"show 1",
 				       "update f /dev/stdin",
 				       "rollback f",
 				       "instances f",
-				       "threads f"};
+				       "threads f",
+				       "whoami",
+				       "whoami --json"};
 static const long statuses[] = {200, 201, 202, 400, 404, 422, 429, 503};
 
 static void check_base64(const uint8_t *data, size_t size)

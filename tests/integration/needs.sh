@@ -11,6 +11,8 @@ skip() {
 
 # The requests of a test, and their tokens, go to its own nodes only.
 unset http_proxy https_proxy HTTPS_PROXY all_proxy ALL_PROXY
+# jsl-client must not use the user's own gateways and credentials.
+export JSL_CONFIG_DIR=/dev/null JSL_TOKEN=
 
 # For the Python scripts of a test, which import tests/lib/fixture.
 PYTHONPATH=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../lib")

@@ -51,7 +51,7 @@ lib/runner        | box twin pager sandbox network host files jvm cds pool resul
 lib/app/functions | model router pool
 lib/app/peer      | files host restore
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
-lib/app/client    | base cli api input project output grading init attack mcp commands
+lib/app/client    | base cli login api input project output grading init attack mcp commands
 ORDER
 
 # Exceptions: a folder, a header of libc outside the pure list that it needs, and the reason.

@@ -29,15 +29,18 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/cli/options.c %D%/cli/options.h \
 	%D%/cli/settings.c %D%/cli/settings.h \
 	%D%/commands/backup.c \
+	%D%/commands/call.c \
 	%D%/commands/commands.h \
 	%D%/commands/deploy.c %D%/commands/deploy.h \
 	%D%/commands/function_logs.c %D%/commands/function_logs.h \
 	%D%/commands/functions.c \
+	%D%/commands/gateways.c \
 	%D%/commands/health.c %D%/commands/health.h \
 	%D%/commands/init.c \
 	%D%/commands/instances.c \
 	%D%/commands/jobs.c \
 	%D%/commands/keys.c \
+	%D%/commands/login.c \
 	%D%/commands/logs.c \
 	%D%/commands/run.c \
 	%D%/commands/settings.c \
@@ -82,6 +85,9 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/input/text.c %D%/input/text.h \
 	%D%/input/walk.c %D%/input/walk.h \
 	%D%/input/zip_writer.c %D%/input/zip_writer.h \
+	%D%/login/saved.c %D%/login/saved.h \
+	%D%/login/target.c %D%/login/target.h \
+	%D%/login/url.c %D%/login/url.h \
 	%D%/mcp/mcp.h \
 	%D%/mcp/parse.c \
 	%D%/mcp/rpc.c \

@@ -14,7 +14,8 @@ from dataclasses import dataclass
 from typing import Any, Iterator, Sequence
 
 CLIENT = os.path.abspath(os.path.join(os.environ["JSL_BIN"], "jsl-client"))
-ENV = {**os.environ, "JSL_TOKEN_FILE": "", "no_proxy": "*"}
+ENV = {**os.environ, "JSL_TOKEN_FILE": "", "JSL_TOKEN": "", "JSL_CONFIG_DIR": "/dev/null",
+       "no_proxy": "*"}
 WAIT_S = 120
 LOST = b""  # the gateway reads the request and closes the connection
 

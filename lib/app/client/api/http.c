@@ -127,20 +127,34 @@ static size_t on_body(char *data, size_t size, size_t n, void *arg)
 	return err == 0 ? len : 0;
 }
 
-/* Append "NAME: VALUE". Returns 0 or -1. */
-static int add_header(struct transfer *t, const char *name, const char *value)
+static size_t on_header(char *data, size_t size, size_t n, void *arg)
 {
-	char line[CLIENT_TOKEN_MAX + 64];
-	struct curl_slist *grown;
-	int n = snprintf(line, sizeof(line), "%s%s", name, value);
+	const struct transfer *t = arg;
 
-	if (n < 0 || (size_t)n >= sizeof(line))
-		return -1;
-	grown = curl_slist_append(t->headers, line);
+	return t->req->head_sink(t->req->arg, data, size * n) == 0 ? size * n : 0;
+}
+
+static int append_line(struct transfer *t, const char *line)
+{
+	struct curl_slist *grown = curl_slist_append(t->headers, line);
+
 	if (grown == NULL)
 		return -1;
 	t->headers = grown;
 	return 0;
+}
+
+/* Append "NAME: VALUE", unless the user has set that header. Returns 0 or -1. */
+static int add_header(struct transfer *t, const char *name, const char *value)
+{
+	jsl_autofree char *line = client_format("%s%s", name, value);
+	const json_t *own = t->req->user_headers;
+
+	for (size_t i = 0; i < json_array_size(own); i++)
+		if (strncasecmp(json_string_value(json_array_get(own, i)), line,
+				strcspn(line, ":") + 1) == 0)
+			return 0;
+	return append_line(t, line);
 }
 
 static int set_body(struct transfer *t, const char *type, const void *data, size_t len)
@@ -283,6 +297,10 @@ static int set_headers(struct transfer *t, const struct client *c)
 	for (size_t i = 0; i < req->n_headers; i++)
 		if (add_header(t, req->headers[i].name, req->headers[i].value) != 0)
 			return -1;
+	for (size_t i = 0; i < json_array_size(req->user_headers); i++)
+		if (append_line(t, json_string_value(
+					   json_array_get(req->user_headers, i))) != 0)
+			return -1;
 	if (set_content(t) != 0)
 		return -1;
 	curl_easy_setopt(t->curl, CURLOPT_HTTPHEADER, t->headers);
@@ -300,6 +318,17 @@ static int set_url(CURL *curl, const struct client *c, const char *path)
 	return curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK ? 0 : -1;
 }
 
+static void set_proxy(CURL *curl, const struct client *c)
+{
+	/* A proxy cannot reach the loopback of this host. The user may override this. */
+	if (getenv("no_proxy") == NULL && getenv("NO_PROXY") == NULL)
+		curl_easy_setopt(curl, CURLOPT_NOPROXY, "localhost,127.0.0.1,::1");
+	/* Without TLS, a proxy would read the saved credential. */
+	if (c->is_login && strncasecmp(c->url, "https:", strlen("https:")) != 0)
+		curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
+}
+
+/* Redirects are never followed, so a credential reaches only the selected gateway. */
 static void set_options(struct transfer *t, const struct client *c)
 {
 	CURL *curl = t->curl;
@@ -326,9 +355,12 @@ static void set_options(struct transfer *t, const struct client *c)
 	curl_easy_setopt(curl, CURLOPT_USERAGENT, "jsl-client/" PACKAGE_VERSION);
 	curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(curl, CURLOPT_WRITEDATA, t);
-	/* A proxy cannot reach the loopback of this host. The user may override this. */
-	if (getenv("no_proxy") == NULL && getenv("NO_PROXY") == NULL)
-		curl_easy_setopt(curl, CURLOPT_NOPROXY, "localhost,127.0.0.1,::1");
+	if (t->req->head_sink != NULL) {
+		curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, on_header);
+		curl_easy_setopt(curl, CURLOPT_HEADERDATA, t);
+		curl_easy_setopt(curl, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+	}
+	set_proxy(curl, c);
 }
 
 static void set_error(struct client_reply *reply, const char *text, const char *hint)
@@ -364,6 +396,19 @@ static void note_for_retry(CURL *curl, struct client_reply *reply)
 	reply->retry_after_s = (long)after_s;
 }
 
+static const char *remedy(CURLcode code)
+{
+	switch (code) {
+	case CURLE_COULDNT_CONNECT:
+		return " (is the gateway running? -g URL selects another)";
+	case CURLE_COULDNT_RESOLVE_HOST:
+		return " (jsl-client gateways lists the saved names)";
+	case CURLE_PEER_FAILED_VERIFICATION:
+		return " (for a private certificate authority, add --cacert FILE)";
+	default: return "";
+	}
+}
+
 static void explain(const struct transfer *t, CURLcode code, const char *text)
 {
 	struct client_reply *reply = t->reply;
@@ -379,9 +424,7 @@ static void explain(const struct transfer *t, CURLcode code, const char *text)
 		set_error(reply, "the gateway has gone silent", "");
 	else
 		set_error(reply, *text != '\0' ? text : curl_easy_strerror(code),
-			  reply->refused
-				  ? " (is the gateway running? -g URL selects another)"
-				  : "");
+			  remedy(code));
 }
 
 int client_fetch(const struct client *c, const struct client_request *req,

@@ -47,6 +47,10 @@ struct client_request {
 	const json_t *form;
 	const struct client_header *headers; /* additional ones */
 	size_t n_headers;
+	/* Valid "NAME: VALUE" strings, which replace the client's own headers; or NULL.
+	 */
+	const json_t *user_headers;
+	client_sink_fn head_sink; /* gets the status line and each header; may be NULL */
 	client_sink_fn sink;   /* gets the body of a 200; NULL: it goes into the reply */
 	const char *sink_type; /* if not NULL, only a body of this Content-Type */
 	bool is_call; /* the sink also gets the other statuses that a handler sets */

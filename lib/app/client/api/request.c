@@ -135,10 +135,17 @@ static char *remedy(const struct client *c, const struct client_reply *reply)
 {
 	if (reply->status != 401)
 		return client_format("%s", "");
-	if (c->token_file == NULL)
-		return client_format("; use --token-file FILE");
-	return client_format("; the token in %s is not valid, see --token-file",
-			     c->token_file);
+	if (c->token == NULL)
+		return client_format("; run jsl-client login %s, set JSL_TOKEN, or use "
+				     "--token-file FILE",
+				     c->gateway);
+	if (c->is_login)
+		return client_format("; the saved credential is no longer valid, run "
+				     "jsl-client login %s",
+				     c->name);
+	return client_format(
+		"; the token in %s is not valid, see --token-file and jsl-client login",
+		c->token_source);
 }
 
 int client_reply_complain(const struct client *c, const struct client_reply *reply)

@@ -33,8 +33,11 @@ struct client_report;
 struct client {
 	const char *url;	      /* of the gateway; it may have a password */
 	const char *gateway;	      /* the same without credentials, for messages */
+	const char *name;	      /* of the saved gateway; NULL if it is not saved */
+	const char *gateway_source;   /* what has selected the gateway */
 	const char *token;	      /* NULL for none */
-	const char *token_file;	      /* where it is from */
+	const char *token_source;     /* its file or environment variable */
+	bool is_login;		      /* the token is saved, or about to be */
 	const char *ca_file;	      /* trusted authorities; NULL: those of the system */
 	const char *jdk;	      /* NULL: the default one */
 	bool raw;		      /* pass control characters to a terminal */

@@ -177,6 +177,37 @@ const char *client_range_error(int err)
 			       : jsl_strerror(err);
 }
 
+bool client_is_token(const char *text, size_t len)
+{
+	for (size_t i = 0; i < len; i++)
+		if (text[i] <= ' ' || text[i] > '~')
+			return false;
+	return len > 0 && len <= CLIENT_TOKEN_MAX;
+}
+
+int client_token_parse(const char *source, const char *text, size_t len, char **ret_token)
+{
+	static const char bom[] = "\xef\xbb\xbf", space[] = " \t\r\n";
+	size_t start = strncmp(text, bom, strlen(bom)) == 0 ? strlen(bom) : 0;
+
+	start += strspn(text + start, space);
+	while (len > start && strchr(space, text[len - 1]) != NULL)
+		len--;
+	if (len == start) {
+		client_complain("%s: no token found; expected an API key or admin token",
+				source);
+		return -1;
+	}
+	if (!client_is_token(text + start, len - start)) {
+		client_complain("%s: the token has spaces or control characters, or is "
+				"too long; expected one token on one line",
+				source);
+		return -1;
+	}
+	*ret_token = client_format("%.*s", (int)(len - start), text + start);
+	return 0;
+}
+
 int client_token_read(const char *path, char **ret_token)
 {
 	jsl_autofree char *token = NULL;
@@ -186,7 +217,8 @@ int client_token_read(const char *path, char **ret_token)
 	if (err != 0 && jsl_credential_path(path, NULL) == NULL) {
 		client_complain(
 			"cannot read the token file: %s (--token-file and JSL_TOKEN_FILE "
-			"take the name of a file, not the token itself)",
+			"take the name of a file, not the token itself; for a token, use "
+			"login or JSL_TOKEN)",
 			jsl_strerror(err));
 		return -1;
 	}
@@ -194,20 +226,5 @@ int client_token_read(const char *path, char **ret_token)
 		client_complain("%s: %s", path, jsl_strerror(err));
 		return -1;
 	}
-	while (len > 0 && strchr(" \t\r\n", token[len - 1]) != NULL)
-		token[--len] = '\0';
-	for (size_t i = 0; i < len; i++) {
-		if (token[i] <= ' ' || token[i] > '~') {
-			client_complain("%s: the token has spaces or control characters; "
-					"the file must have one token on one line",
-					path);
-			return -1;
-		}
-	}
-	if (len == 0) {
-		client_complain("%s: no token in this file", path);
-		return -1;
-	}
-	*ret_token = jsl_steal(&token);
-	return 0;
+	return client_token_parse(path, token, len, ret_token);
 }

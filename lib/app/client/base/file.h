@@ -67,9 +67,17 @@ ssize_t client_range_read(struct client_range range, uint64_t at, char *ret_data
 /** The text for such an error (a constant). */
 const char *client_range_error(int err);
 
-/** Read the token in @path into *@ret_token (given). Returns 0, or -1 after an error
- * message.
+/** Whether @text can be sent as a bearer token. */
+bool client_is_token(const char *text, size_t len);
+
+/**
+ * Copy the token in @text, which has a NUL after @len bytes, to *@ret_token (given),
+ * without the space around it. Returns 0, or -1 after a message that names @source.
  */
+int client_token_parse(const char *source, const char *text, size_t len,
+		       char **ret_token);
+
+/** Likewise, for the token in the file @path. */
 int client_token_read(const char *path, char **ret_token);
 
 #endif

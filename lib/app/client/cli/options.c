@@ -61,16 +61,24 @@ static const struct row {
 	char letter;
 } rows[] = {
 #include "options.gen.h"
-	{CLIENT_COMMON, "gateway", BYTES, "URL",
-	 "default: $JSL_GATEWAY, or http://127.0.0.1:8888", .letter = 'g'},
+	{CLIENT_COMMON, "gateway", BYTES, "NAME|URL", .letter = 'g',
+	 .help = "the gateway (default: $JSL_GATEWAY, your login, or "
+		 "http://127.0.0.1:8888)"},
 	{CLIENT_COMMON, "token-file", BYTES, "FILE",
-	 .help = "file with the token (default: $JSL_TOKEN_FILE)"},
+	 .help = "file with an API key or admin token (default: $JSL_TOKEN_FILE, "
+		 "$JSL_TOKEN, or your login)"},
 	{CLIENT_COMMON, "cacert", BYTES, "FILE",
 	 .help = "for https: trust the authorities in FILE"},
 	{CLIENT_COMMON, "raw", FLAG, .help = "pass control characters to the terminal"},
 	{CLIENT_COMMON, "help", FLAG, .help = "print the help of a command", .letter = 'h'},
 	{CLIENT_COMMON, "version", FLAG, .help = "print the version"},
 	{CLIENT_FOLLOW, "follow", FLAG, .help = "keep printing new output", .letter = 'f'},
+	{CLIENT_CALL, "method", TEXT, "METHOD", .letter = 'X',
+	 .help = "the HTTP method (default: POST, or GET for a PATH without input)"},
+	{CLIENT_CALL, "header", LIST, "NAME:VALUE", .letter = 'H',
+	 .help = "send a request header; may be repeated"},
+	{CLIENT_CALL, "include", FLAG, .letter = 'i',
+	 .help = "also print the status and headers of the response"},
 	{CLIENT_LOG, "since", TEXT, "TIME",
 	 .help = "only lines since 10m, 2h, 1d or 2026-12-18T14:30Z"},
 	{CLIENT_LOG, "tail", WHOLE, "N", .help = "only the newest N lines, up to 1000", .letter = 'n'},
@@ -372,7 +380,7 @@ static int wrong_option(char **argv, int opt)
 
 	if (opt == '?' && row != NULL)
 		return refuse_value(row);
-	if ((optopt == 'D' || optopt == 'X') && !runs(argv, optind))
+	if (optopt == 'D' && !runs(argv, optind))
 		hint = "deploy takes options for java as in --jvm-option -Dname=value";
 	/* libc leaves the position of a short option behind or at its word. */
 	if (optopt > 0 && optopt < FIRST_LONG)
@@ -380,6 +388,16 @@ static int wrong_option(char **argv, int opt)
 	else
 		client_complain("%s %.*s%s (%s)", what, shown_len(word), word,
 				suggestion != NULL ? suggestion : "", hint);
+	return CLIENT_EXIT_USAGE;
+}
+
+/* Only call has -X. With deploy, it is an option for java, such as -Xmx1g. */
+static int check_java_option(const struct client_line *line)
+{
+	if (client_option(line, "method") == NULL || !client_command_deploys(line))
+		return 0;
+	client_complain("wrong option -X (deploy takes options for java as in "
+			"--jvm-option -Xss2m)");
 	return CLIENT_EXIT_USAGE;
 }
 
@@ -440,6 +458,8 @@ int client_line_parse(struct client_line *line, int argc, char **argv)
 	line->n_words = (size_t)(n - optind);
 	line->args = argv + n + (n < argc);
 	line->n_args = n < argc ? (size_t)(argc - n - 1) : 0;
+	if (check_java_option(line) != 0)
+		return CLIENT_EXIT_USAGE;
 	return check_stray(line, stray);
 }
 

@@ -1,21 +1,17 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* jsl-client undeploy, call and functions. A call is sent once. */
+/* jsl-client undeploy and functions. */
 
 #include "config.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "app/client/api/request.h"
-#include "app/client/base/file.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/cli/options.h"
 #include "app/client/commands/commands.h"
 #include "app/client/commands/health.h"
-#include "app/client/input/body.h"
 #include "app/client/output/deployment.h"
-#include "app/client/output/result.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
 
@@ -27,90 +23,6 @@ int client_undeploy(const struct client *c, const struct client_line *line)
 		"%s: undeploy deletes all versions, so name the function without one",
 		line->words[1]);
 	return CLIENT_EXIT_USAGE;
-}
-
-/* The owner of a handler gets the trace of its failure. */
-static void print_trace(const struct client *c, const json_t *problem)
-{
-	const char *trace = client_string(problem, "trace", "");
-	struct client_out err;
-
-	client_out_init(&err, stderr, c);
-	client_out_text(&err, trace);
-	if (*trace != '\0' && !client_ends_with(trace, "\n"))
-		client_out_text(&err, "\n");
-	(void)client_out_finish(&err);
-}
-
-static int print_failed_handler(const struct client *c, const struct client_reply *reply,
-				const json_t *problem, const char *name)
-{
-	const char *code = client_string(problem, "code", "");
-
-	print_trace(c, problem);
-	(void)client_problem(c, reply, name);
-	if (strcmp(code, "timeout") == 0)
-		return CLIENT_EXIT_TIME;
-	return strcmp(code, "failed") == 0 ? EXIT_FAILURE : CLIENT_EXIT_CLUSTER;
-}
-
-static int print_failed_call(const struct client *c, const struct client_reply *reply,
-			     const char *name)
-{
-	json_auto_t *problem = client_reply_json(reply);
-	const json_t *job = json_object_get(problem, "job");
-	int code;
-
-	if (client_string(job, "status", NULL) == NULL)
-		return print_failed_handler(c, reply, problem, name);
-	code = client_result_print(c, job, NULL, 0, 0);
-	if (client_result_status(job) == JSL_STATUS_EXCEPTION)
-		client_hint_at_input();
-	return code;
-}
-
-static int print_piece(void *arg, const char *data, size_t len)
-{
-	struct client_out *out = arg;
-
-	client_out_write(out, data, len);
-	return fflush(out->file) != 0 || ferror(out->file);
-}
-
-int client_call(const struct client *c, const struct client_line *line)
-{
-	client_autoreply struct client_reply reply = {0};
-	jsl_autofree char *path = client_path("/functions/", line->words[1], "");
-	jsl_autofree char *input = NULL;
-	struct client_out out;
-	struct client_request req = {.path = path,
-				     .content_type = "application/octet-stream",
-				     .sink = print_piece,
-				     .is_call = true,
-				     .arg = &out,
-				     .timeout_s = CLIENT_RUN_TIMEOUT_S};
-
-	if (path == NULL || client_read_stdin(&input, &req.body_len) != 0)
-		return CLIENT_EXIT_USAGE;
-	req.body = input;
-	client_out_init(&out, stdout, c);
-	(void)client_fetch(c, &req, &reply);
-	(void)client_out_finish(&out);
-	if (client_flush() != 0)
-		return CLIENT_EXIT_CLUSTER;
-	if (reply.is_cut) {
-		client_complain("%s: the response is incomplete (%s); jsl-client logs "
-				"may show the cause",
-				line->words[1], reply.error);
-		return CLIENT_EXIT_CLUSTER;
-	}
-	if (reply.status != 200 && !reply.is_own)
-		return print_failed_call(c, &reply, line->words[1]);
-	if (reply.status < 300)
-		return 0;
-	client_complain("%s has answered with the status %ld", line->words[1],
-			reply.status);
-	return EXIT_FAILURE;
 }
 
 static const struct client_table function_table = {

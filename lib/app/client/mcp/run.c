@@ -33,9 +33,10 @@ static json_t *job_of(const struct client *c, const struct client_reply *reply)
 {
 	if (reply->status != 401 || c->token == NULL)
 		return client_answer(c, reply, c->gateway, "id");
-	client_complain("%s: the gateway refuses the key; put a valid one into the token "
-			"file and restart jsl-client mcp",
-			c->gateway);
+	client_complain(
+		"%s: the gateway refuses the key; log in again or put a valid one into "
+		"the token file or JSL_TOKEN, and restart jsl-client mcp",
+		c->gateway);
 	return NULL;
 }
 
