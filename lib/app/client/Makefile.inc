@@ -96,6 +96,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/mcp/tool.c \
 	%D%/output/changes.c %D%/output/changes.h \
 	%D%/output/deployment.c %D%/output/deployment.h \
+	%D%/output/description.c %D%/output/description.h \
 	%D%/output/difference.c %D%/output/difference.h \
 	%D%/output/junit_xml.c %D%/output/junit_xml.h \
 	%D%/output/live.c %D%/output/live.h \

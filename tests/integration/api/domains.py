@@ -156,7 +156,8 @@ class Claims(unittest.TestCase):
         for line in ("it answers at http://cli.fn.test", "and at http://cli.test",
                      "and its alias prod at http://a.cli.test"):
             self.assertIn(f"{line}:{cluster.gateway.http_port}/\n", output)
-        self.assertIn("domain: a.cli.test=prod\n", run_client("functions", "cli"))
+        self.assertRegex(run_client("functions", "cli"),
+                         r"\ndomains +(cli\.test\s+)?a\.cli\.test=prod\n")
         self.assertIn("cli@1", run_client("update", "cli", "--reset", "domain"))
         self.assertIsNone(holder("cli.test"))
         run_client("key", "cli", "--allow-domain", "none")

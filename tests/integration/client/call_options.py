@@ -42,6 +42,17 @@ class Calls(unittest.TestCase):
                       "-H host:other"]:
             self.assertNotIn("s3cret", client(f"call f {words}", code=2).err)
 
+    def test_settings_go_to_stderr_and_leave_out_the_code(self) -> None:
+        function = {"versions": [{"name": "f"}], "path": "/fn/f/", "application": True,
+                    "env": ["A", "\x1b"], "private": False, "aliases": {"prod": 1},
+                    "request": {"sources": [{"name": "A.java"}], "limits": {"memory_mb": 64}}}
+        about = {"applications": {"defaults": {"memory_mb": 512, "processes": 9}}}
+        run = client("functions f", answer(function), answer(about))
+        self.assertEqual(run.column(0), ["NAME", "f"])
+        self.assertEqual(" ".join(run.err.split()),
+                         f"url http://{run.requests[0].headers['Host']}/fn/f/ application true "
+                         "env A ^[ aliases.prod 1 memory_mb 64 processes 9 (default)")
+
     def test_run_says_to_deploy_a_handler(self) -> None:
         message = "NoSuchMethodException: A has no public static void main(String[])\n"
         result = answer({"status": "exception", "message": message}, 400)

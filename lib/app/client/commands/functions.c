@@ -12,6 +12,7 @@
 #include "app/client/commands/commands.h"
 #include "app/client/commands/health.h"
 #include "app/client/output/deployment.h"
+#include "app/client/output/description.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
 
@@ -55,15 +56,17 @@ static void print_counts(const json_t *counts)
 		json_number_value(json_object_get(latency, "p99")));
 }
 
-/* An option replaces such a list as a whole, so the user needs to see its items. */
-static void print_items(const char *label, const json_t *list)
+/* A caller who cannot see the request does not know which limits are defaults. */
+static void print_description(const struct client *c, json_t *function)
 {
-	for (size_t i = 0; i < json_array_size(list); i++) {
-		const char *item = json_string_value(json_array_get(list, i));
+	json_auto_t *about = NULL;
 
-		if (item != NULL)
-			client_complain("%s: %s", label, item);
-	}
+	if (json_is_true(json_object_get(function, "application")) &&
+	    json_object_get(function, "request") != NULL)
+		about = client_try_get(c, "/about");
+	client_description_print(
+		c, function,
+		json_object_get(json_object_get(about, "applications"), "defaults"));
 }
 
 static int list_versions(const struct client *c, const char *name)
@@ -83,8 +86,7 @@ static int list_versions(const struct client *c, const char *name)
 	}
 	if (client_table_print(c, &table, json_object_get(function, "versions")) != 0)
 		return CLIENT_EXIT_CLUSTER;
-	print_items("domain", json_object_get(function, "domains"));
-	print_items("service", json_object_get(function, "services"));
+	print_description(c, function);
 	print_counts(json_object_get(function, "counts"));
 	client_health_warn(function);
 	client_print_deleted_owner(function);
