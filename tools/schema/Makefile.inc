@@ -5,7 +5,7 @@ schema_inputs = proto/fields.toml proto/store.proto include/jsl/job.h \
 	%D%/for_openapi.py %D%/for_project.py %D%/for_store.py
 schema_outputs = proto/fields.gen.h proto/fields.gen.c proto/field_tables.gen.c \
 	proto/options.gen.h proto/settings.gen.h proto/fields.js proto/openapi.json \
-	proto/project_fields.gen.h proto/jsl.schema.json
+	proto/project.gen.h proto/jsl.schema.json
 schema_generate = $(PYTHON) -B $(srcdir)/%D%/generate.py $(srcdir)
 
 BUILT_SOURCES += $(schema_outputs)

@@ -68,8 +68,9 @@ def property_schema(field: Field, tables: Tables) -> Json:
         return {**PATHS, "description": f"{subject}. The value is a path or a list of paths."}
     if field.type == "object":
         return {**object_schema(field.of, tables), "description": description}
-    value = value_schema(field, tables)
-    return {**{key: value[key] for key in value if key != "format"}, "description": description}
+    value = {keyword: argument for keyword, argument in value_schema(field, tables).items()
+             if keyword not in ("format", "uniqueItems")}
+    return {**value, "description": description}
 
 
 def object_schema(table: str, tables: Tables) -> Json:
@@ -78,10 +79,11 @@ def object_schema(table: str, tables: Tables) -> Json:
 
 
 def schema(tables: Tables) -> str:
-    document = {"$schema": "http://json-schema.org/draft-07/schema#",
-                "title": "The project file of jsl-client",
-                "required": ["name"],
-                "anyOf": [{"required": [name]} for name in ("artifact", "cases", "support")],
-                **object_schema("request", tables)}
+    document: Json = {
+        "$schema": "http://json-schema.org/draft-07/schema#",
+        "title": "The project file of jsl-client",
+        "required": ["name"],
+        "anyOf": [{"required": [name]} for name in ("artifact", "cases", "support")],
+        **object_schema("request", tables)}
     document["properties"] = OWN_PROPERTIES | document["properties"]
     return json.dumps(document, indent=2) + "\n"

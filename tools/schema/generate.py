@@ -21,7 +21,7 @@ GENERATED = {
     "field_tables.gen.c": for_gateway.source,
     "options.gen.h": for_client.rows,
     "settings.gen.h": for_client.settings,
-    "project_fields.gen.h": for_project.rows,
+    "project.gen.h": for_project.rows,
     "jsl.schema.json": for_project.schema,
     "fields.js": for_console.module,
 }

@@ -5,6 +5,7 @@
 import json
 import os
 import re
+import tomllib
 import unittest
 from pathlib import Path
 from typing import Any
@@ -80,6 +81,12 @@ class Fields(InFolder):
                 '4: unknown field "cpu-ms"; did you mean "cpu_ms"?',
                 '5: unknown field "--jvm-option"; did you mean "jvm_options"?',
                 '6: "port" is "80", but must be a whole number from 1 to 65535'])
+
+    def test_a_longer_name_suggests_its_field(self) -> None:
+        self.assertIn('did you mean "main"?', refusal(mainClass="A"))
+
+    def test_an_error_about_an_option_names_the_line_of_its_field(self) -> None:
+        self.assertIn('jsl.json:5: "main_jar"', refusal(main="A", main_jar="../a.jar"))
 
     def test_a_syntax_error_has_its_line_and_a_remedy(self) -> None:
         for text, message in [('{"a": 1,\n}', "2: .*remove the comma"), ("[]", "1: .*one object"),
@@ -157,11 +164,10 @@ class Schema(InFolder):
         self.assertEqual(stranger.ok("GET", "/jsl.schema.json").json, SCHEMA)
 
     def test_the_schema_and_the_client_refuse_the_same_fields(self) -> None:
-        api = json.loads((BUILD / "proto/openapi.json").read_text())["components"]["schemas"]
-        names = {name for schema in (SCHEMA, *api.values())
-                 for name in schema.get("properties", ()) if name != "limits"}
+        api = tomllib.loads((SOURCE / "proto/fields.toml").read_text())
+        names = {*api["request"], *api["limits"], *SCHEMA["properties"]} - {"limits"}
         for value in (None, True, -1, 0, 1, 257, 2**32, 0.5, "", "public", "a b", [], ["a"], [""],
-                      [1], list("abcdefghijklmnopq"), {}):
+                      ["a", "a"], [1], list("abcdefghijklmnopq"), {}):
             fields = dict.fromkeys(names, value)
             for table, document in ((SCHEMA, fields),
                                     (SCHEMA["properties"]["limits"], {"limits": fields})):

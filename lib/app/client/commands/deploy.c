@@ -37,7 +37,7 @@ struct replacement {
 
 static bool uses_project_file(const struct replacement *replacement)
 {
-	return replacement != NULL && replacement->resolved->file.json != NULL;
+	return replacement->resolved->file.json != NULL;
 }
 
 static bool has(const json_t *request, const char *field)
@@ -119,13 +119,13 @@ static int refuse_old_gateway(const struct client *c, const char *action,
 static bool print_changes(const struct client *c, const struct replacement *replacement,
 			  const json_t *request, const json_t *function)
 {
-	json_auto_t *after = uses_project_file(replacement)
-				     ? client_try_get(c, replacement->path)
-				     : NULL;
+	json_auto_t *after = NULL;
 
-	if (after == NULL || !has(after, "request") ||
-	    !json_equal(json_object_get(after, "version"),
-			json_object_get(function, "version")))
+	if (replacement == NULL || !uses_project_file(replacement))
+		return false;
+	after = client_try_get(c, replacement->path);
+	if (!has(after, "request") || !json_equal(json_object_get(after, "version"),
+						  json_object_get(function, "version")))
 		return false;
 	client_changes_print(replacement->before, after, request);
 	return true;
@@ -230,7 +230,8 @@ static int store(const struct client *c, const char *method, const char *name,
 		explain_replacement(replacement, &reply);
 	if (strcmp(method, "PUT") == 0 && client_now_s() - sent_s >= SLOW_START_S)
 		suggest_hibernation(c, name, body->json, &reply,
-				    uses_project_file(replacement));
+				    replacement != NULL &&
+					    uses_project_file(replacement));
 	if (reply.status == 422)
 		client_archive_explain(&body->archive);
 	return r;
@@ -356,8 +357,12 @@ static int deploy(const struct client *c, const struct client_resolved *resolved
 	jsl_autofree char *path = client_path("/functions/", name, "");
 	json_auto_t *fields = NULL;
 
-	if (path == NULL || check_name(line) != 0 || read_function(&body, line) != 0)
+	if (path == NULL || check_name(line) != 0)
 		return CLIENT_EXIT_USAGE;
+	if (read_function(&body, line) != 0) {
+		client_resolved_explain(resolved, client_last_complaint());
+		return CLIENT_EXIT_USAGE;
+	}
 	fields = all_fields(&body, line);
 	/* The tests of a task make a complete version, even without a solution. */
 	if (has_code(&body) || has(fields, "cases") || has(fields, "support"))

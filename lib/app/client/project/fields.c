@@ -16,6 +16,7 @@
 #include "base/util.h"
 
 #define NAME_CHARS_MAX 64
+#define USE_ENV	       "set variables with jsl-client env or deploy --env-file FILE"
 #define USE_LOGIN      "choose the gateway and the credentials with jsl-client login"
 #define USE_ARTIFACT   "put the path of the code into \"artifact\""
 
@@ -23,16 +24,19 @@ const struct client_field client_fields[] = {
 	{"$schema", "$schema", .type = CLIENT_FIELD_TEXT},
 	{"name", "name", .type = CLIENT_FIELD_NAME},
 	{"artifact", "artifact", .type = CLIENT_FIELD_PATHS, .min = 1},
-#include "project_fields.gen.h"
+#include "project.gen.h"
 	{0},
 };
 
-/* Fields and options that exist elsewhere. A row also covers names such as env_file. */
+/* Names that users know from elsewhere. A row also covers names such as env_file. */
 static const struct {
 	const char *name, *remedy;
 } excluded[] = {
-	{"env",
-	 "keep secrets out of it, and use jsl-client env or deploy --env-file FILE"},
+	{"env", USE_ENV},
+	{"environment", USE_ENV},
+	{"secrets", USE_ENV},
+	{"public", "write \"access\": \"public\""},
+	{"url", USE_LOGIN},
 	{"gateway", USE_LOGIN},
 	{"token", USE_LOGIN},
 	{"cacert", USE_LOGIN},
@@ -179,7 +183,10 @@ static const struct client_field *find_nearest(const char *name)
 		jsl_nearest_offer(&nearest, field->location);
 		if (field->option != NULL)
 			jsl_nearest_offer(&nearest, field->option);
-		if (nearest.name != before)
+		/* The second case finds "main" for "mainClass". */
+		if (nearest.name != before ||
+		    (before == NULL &&
+		     strncmp(name, field->name, strlen(field->name)) == 0))
 			best = field;
 	}
 	return best;

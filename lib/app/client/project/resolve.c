@@ -164,7 +164,7 @@ int client_resolve_deploy(struct client_resolved *r, const struct client_line *t
 	return 0;
 }
 
-/* ---- refusals of the cluster ---- */
+/* ---- later errors ---- */
 
 /* Whether @detail begins with @name as a whole word. */
 static bool begins_with(const char *detail, const char *name)
@@ -172,7 +172,7 @@ static bool begins_with(const char *detail, const char *name)
 	size_t len = strlen(name);
 
 	return strncmp(detail, name, len) == 0 && !isalnum((unsigned char)detail[len]) &&
-	       detail[len] != '_';
+	       detail[len] != '_' && detail[len] != '-';
 }
 
 static bool quotes(const char *detail, const char *text)
@@ -186,6 +186,7 @@ static bool quotes(const char *detail, const char *text)
 static char *locate(const struct client_field *field, const json_t *value,
 		    const char *detail)
 {
+	jsl_autofree char *option = client_format("--%s", field->option);
 	size_t n = field->type == CLIENT_FIELD_TEXTS ? json_array_size(value) : 0;
 
 	for (size_t i = 0; i < n; i++) {
@@ -196,7 +197,7 @@ static char *locate(const struct client_field *field, const json_t *value,
 			return jsl_steal(&item);
 	}
 	if (begins_with(detail, field->location) || begins_with(detail, field->name) ||
-	    quotes(detail, field->location))
+	    begins_with(detail, option) || quotes(detail, field->location))
 		return client_format("%s", field->location);
 	return NULL;
 }
@@ -210,9 +211,11 @@ void client_resolved_explain(const struct client_resolved *r, const char *detail
 
 		if (value != NULL && field->option != NULL)
 			location = locate(field, value, detail);
-		if (location != NULL)
-			(void)client_project_file_complain(
-				&r->file, location, "\"%s\" is set here", field->name);
+		if (location == NULL)
+			continue;
+		(void)client_project_file_complain(&r->file, location,
+						   "\"%s\" is set here", field->name);
+		return;
 	}
 }
 

@@ -34,7 +34,7 @@ int client_resolve_deploy(struct client_resolved *r, const struct client_line *t
 /** Insert the NAME from the file, if there is a file and the command lacks its NAME. */
 int client_resolve_name(struct client_resolved *r, const struct client_line *typed);
 
-/** Name the line of the field that the cluster has refused with the text @detail. */
+/** If the error message @detail is about a field of the file, print its line. */
 void client_resolved_explain(const struct client_resolved *r, const char *detail);
 
 void client_resolved_deinit(struct client_resolved *r);
