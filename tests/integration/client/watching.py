@@ -71,7 +71,7 @@ class Sources(Watching):
         for _ in range(4):
             self.poll()
 
-    def test_the_log_continues_across_deployments(self) -> None:
+    def test_only_new_lines_of_the_log_are_printed(self) -> None:
         self.watch("f A.java")
         self.poll(page("old"))
         self.respond("PUT", DEPLOYED)
@@ -89,6 +89,11 @@ class Sources(Watching):
         self.respond("PUT", DEPLOYED)
         self.poll()
         self.poll(NO_FUNCTION)
+        self.respond("GET /history", answer({"calls": []}))
+        self.respond("PUT", DEPLOYED)
+        self.poll()
+        self.poll(NO_FUNCTION)
+        self.respond("GET /history", answer({"calls": [0]}))
         self.expect_message("f was deleted")
 
     def test_the_project_file_is_read_again(self) -> None:

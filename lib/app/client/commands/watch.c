@@ -11,12 +11,12 @@
 #include <poll.h>
 #include <string.h>
 
+#include "app/client/api/request.h"
 #include "app/client/base/print.h"
 #include "app/client/commands/commands.h"
 #include "app/client/commands/deploy.h"
 #include "app/client/commands/function_logs.h"
 #include "app/client/commands/watch_files.h"
-#include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/util.h"
 
@@ -52,6 +52,14 @@ static void watch_deinit(struct watch *w)
 
 /* ---- the log ---- */
 
+/* A restart can fit between two polls. The history is then empty for a few seconds. */
+static bool has_just_started(const struct client *c)
+{
+	json_auto_t *history = client_try_get(c, "/history");
+
+	return history != NULL && json_array_size(json_object_get(history, "calls")) == 0;
+}
+
 /* jsl-gateway --dev loses its functions in a restart, but an undeploy is not undone. */
 static int poll_log(struct watch *w)
 {
@@ -66,6 +74,9 @@ static int poll_log(struct watch *w)
 	} else if (!w->is_offline && was_offline) {
 		client_complain("%s is available again", w->client.gateway);
 		w->is_due |= is_missing || w->outcome == CLIENT_EXIT_CLUSTER;
+	} else if (existed && is_missing && has_just_started(&w->client)) {
+		client_complain("%s has restarted", w->client.gateway);
+		w->is_due = true;
 	} else if (existed && is_missing) {
 		client_complain("%s was deleted; the next change deploys it again",
 				w->log.name);
