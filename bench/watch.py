@@ -8,7 +8,7 @@ Run by make bench-watch. The handler is called throughout, and no call may fail.
 """
 
 import lab
-from fixture import BIN, DevCluster, wait_for
+from fixture import BIN, Cluster, DevCluster, wait_for
 from functions import parse_arguments, timed_ms, verdict
 
 HANDLER = """import com.sun.net.httpserver.*;
@@ -22,7 +22,7 @@ public class Hello implements HttpHandler {
 """
 
 
-def save_and_wait(cluster: DevCluster, number: int) -> None:
+def save_and_wait(cluster: Cluster, number: int) -> None:
     (cluster.dir / "Hello.java").write_text(HANDLER % number)
     wait_for("the new response",
              lambda: cluster.gateway.client.ok("GET", "/fn/hello").text == str(number),
