@@ -103,6 +103,7 @@ check-system:
 	@$(MAKE) check TESTS='$(system_tests)'
 check-apps: all
 	@$(test_env) $(srcdir)/tests/apps/compatibility.py $(APPS)
+	@$(if $(APPS),,$(test_env) $(srcdir)/tests/apps/jbang_source.py)
 CLEANFILES += tests/results* examples/*.log \
 	$(foreach kind,log end times,tests/*/*.$(kind) tests/*/*/*.$(kind) tools/*/*.$(kind))
 

@@ -113,6 +113,10 @@ class Dependencies(InFolder):
         for words in "A.java --function f", "A.java --no-deps", "T.java --junit":
             self.assertEqual((client(f"submit {words}", CREATED).err, starts()), ("", []))
 
+    def test_a_change_without_code_keeps_the_stored_jars(self) -> None:
+        self.assertEqual(jars(client("deploy f --checker A.java", DEPLOYED)), [])
+        self.assertEqual(jars(client("deploy f --support A.java", HAS, HAS, DEPLOYED)), RESOLVED)
+
     def test_an_update_replaces_only_the_resolved_jars(self) -> None:
         stored = function(jars=[{"name": name, "file": "0"} for name in ("a.jar", "maven/old.jar")])
         self.assertEqual(jars(client("update f A.java", stored, HAS, DEPLOYED)),

@@ -66,12 +66,17 @@ static void remove_junit(json_t *dependencies)
 	}
 }
 
-/* A job of a function, and an update without code, use the stored libraries. */
+/* A job of a function, and a change without code, use the stored libraries. */
 static bool is_enabled(const struct client_line *line)
 {
-	return client_option(line, "no-deps") == NULL &&
-	       client_option(line, "function") == NULL &&
-	       (!client_command_is(line, "update") || line->n_words > 2);
+	bool has_tests = client_option(line, "cases") != NULL ||
+			 client_option(line, "support") != NULL;
+
+	if (client_option(line, "no-deps") != NULL ||
+	    client_option(line, "function") != NULL)
+		return false;
+	return !client_command_deploys(line) || line->n_words > 2 ||
+	       (client_command_is(line, "deploy") && has_tests);
 }
 
 /* ---- the jars ---- */

@@ -54,8 +54,9 @@ static bool set_version(json_t *dependency, const char *version)
 	jsl_autofree char *range = NULL;
 
 	if (len > 1 && version[len - 1] == '+')
-		version = range = client_format("[%.*s,)", (int)len - 1, version);
-	return set_element(dependency, "version", version, NAME_CHARS "+[](),");
+		range = client_format("[%.*s,)", (int)len - 1, version);
+	return set_element(dependency, "version", range != NULL ? range : version,
+			   NAME_CHARS "+[](),");
 }
 
 /* Parses GROUP:ARTIFACT[:VERSION[:CLASSIFIER]][@TYPE]. The result is given, or NULL. */
