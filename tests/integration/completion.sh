@@ -41,10 +41,19 @@ client=$JSL_BIN/jsl-client
 commands=$("$client" --help | grep -oE '^  [a-z]+' | tr -d ' ' | LC_ALL=C sort)
 same "commands" "$commands" "$(completed jsl-client '')"
 same "jsl-client --verb" --verbose "$(completed "$client" --verb)"
+
+# described COMMAND: prints the options in its help. init and update refer to the help of deploy.
+described() {
+	"$client" help "$1" | sed -nE 's/^  (-.,|   ) (--[a-z-]+).*/\2/p'
+	case $1 in
+	init) described deploy | grep -vxE -- '--(json|retry|watch)' ;;
+	update) described deploy | grep -vx -- --watch ;;
+	esac
+}
+
+common=$(described help)
 for command in $commands; do
-	# The help of update refers to the options of deploy.
-	long=$(for name in help "$command" "${command/#update/deploy}"; do "$client" help "$name"; done |
-		grep -oE '^  (-.,|   ) --[a-z-]+' | grep -oE -- '--[a-z-]+' | LC_ALL=C sort -u)
+	long=$({ echo "$common" && described "$command"; } | LC_ALL=C sort -u)
 	same "$command --" "$long" "$(completed jsl-client "$command" --)"
 	for option in $long; do
 		grep -qE -- " ${option#-}( |$)" "$JSL_SRC/man/jsl-client.1" ||
@@ -66,6 +75,7 @@ same "deploy NAME" Hello.java "$(completed jsl-client -g http : //host deploy ru
 same "update NAME" Hello.java "$(completed jsl-client update f H)"
 same "--reset" memory-mb "$(completed jsl-client update f --reset me)"
 same "a label like a command" "" "$(completed jsl-client --label = run jobs '')"
+same "a short option" Hello.java "$(completed jsl-client -g jobs run H)"
 same "--status" wrong_answer "$(completed jsl-client jobs --status wr)"
 same "--event" "$(printf '%s\n' http-1.0 http-2.0)" "$(completed jsl-client deploy f --event h)"
 same "--owner" @admin "$(completed jsl-client deploy f --owner '')"

@@ -165,8 +165,8 @@ static const struct command {
 	 " NAME [SOURCE...] [-- ARG...]",
 	 "update needs a function, as in: update shop --memory-mb 512",
 	 "Change the code, settings or variables of a function, and keep everything else.\n"
-	 "The change takes effect when a new instance is ready. update accepts all options\n"
-	 "of deploy (see deploy --help), and those below.",
+	 "The change takes effect when a new instance is ready. update accepts the options\n"
+	 "below, and all options of deploy except --watch (see deploy --help).",
 	 .topic = DEPLOY, .summary = "Change some settings or the code of a function",
 	 .example = "update shop --memory-mb 512"},
 	{"rollback", client_rollback, 1, 2, 0, CLIENT_JSON | CLIENT_FORCE,
@@ -367,9 +367,11 @@ static int refuse_option(const struct command *command, const char *option)
 	return CLIENT_EXIT_USAGE;
 }
 
-/* The help of update refers to that of deploy, which fills a screen by itself. */
+/* init and update refer to the help of deploy for its long list of options. */
 static uint64_t described_groups(const struct command *command)
 {
+	if (command->run == client_init)
+		return 0;
 	return command->run == client_update ? CLIENT_UPDATE : command->groups;
 }
 
