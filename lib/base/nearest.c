@@ -75,7 +75,7 @@ static size_t distance_of(const char *word, const char *name)
 
 void jsl_nearest_offer(struct jsl_nearest *nearest, const char *name)
 {
-	char normal_word[WORD_MAX + 1], normal_name[WORD_MAX + 1];
+	char normal_word[WORD_MAX + 1] = "", normal_name[WORD_MAX + 1] = "";
 	size_t distance;
 
 	if (!normalize(nearest->word, normal_word) || !normalize(name, normal_name))
