@@ -84,7 +84,7 @@ class Mistakes(unittest.TestCase):
                 self.assertIn(f"; did you mean {meant}?", client(words, code=2).err)
 
     def test_an_unrelated_word_gets_no_suggestion(self) -> None:
-        for words in ["frobnicate", "x", "", "größe", "--frobnicate", "--=", "a" * 64, "a" * 65]:
+        for words in ["frobnicate", "x", "", "größe", "--bogus", "--=", "--s", "a" * 64, "a" * 65]:
             self.assertNotIn("did you mean", client(words, code=2).err)
 
     def test_a_flag_takes_no_value(self) -> None:

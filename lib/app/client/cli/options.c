@@ -288,7 +288,7 @@ static char *suggest_options(const char *word)
 	jsl_autofree char *list = NULL;
 
 	for (const struct row *row = rows; row < rows + JSL_COUNT(rows); row++) {
-		if (len > 0 && strncmp(row->name, name, len) == 0) {
+		if (len > 1 && strncmp(row->name, name, len) == 0) {
 			jsl_autofree char *before = list;
 
 			list = before != NULL
