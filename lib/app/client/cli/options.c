@@ -76,7 +76,7 @@ static const struct row {
 	{CLIENT_CALL, "method", TEXT, "METHOD", .letter = 'X',
 	 .help = "the HTTP method (default: POST, or GET for a PATH without input)"},
 	{CLIENT_CALL, "header", LIST, "NAME:VALUE", .letter = 'H',
-	 .help = "send a request header; may be repeated"},
+	 .help = "send a request header"},
 	{CLIENT_CALL, "include", FLAG, .letter = 'i',
 	 .help = "also print the status and headers of the response"},
 	{CLIENT_LOG, "since", TEXT, "TIME",
