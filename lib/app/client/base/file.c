@@ -222,7 +222,7 @@ int client_token_read(const char *path, char **ret_token)
 			jsl_strerror(err));
 		return -1;
 	}
-	if (err != 0) {
+	if (token == NULL) {
 		client_complain("%s: %s", path, jsl_strerror(err));
 		return -1;
 	}

@@ -48,8 +48,10 @@ void client_target_warn_of_overrides(void)
 
 static struct choice choose_without_option(const struct client_saved *s)
 {
-	if (variable("JSL_GATEWAY") != NULL)
-		return (struct choice){variable("JSL_GATEWAY"), "JSL_GATEWAY"};
+	const char *word = variable("JSL_GATEWAY");
+
+	if (word != NULL)
+		return (struct choice){word, "JSL_GATEWAY"};
 	/* Scripts on a gateway's machine set only this variable. A login must not
 	 * redirect them, and their admin token, to another cluster. */
 	if (variable("JSL_TOKEN_FILE") != NULL)
