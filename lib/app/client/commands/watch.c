@@ -108,6 +108,9 @@ static int try_deploy(struct watch *w)
 	if (client_resolve_deploy(&resolved, w->typed) != 0)
 		return CLIENT_EXIT_USAGE;
 	select_log(w, resolved.line.words[1]);
+	if (w->seen.build_inputs != NULL) /* an application may start slowly */
+		client_complain("deploying %s; its log follows when it is ready",
+				w->log.name);
 	return client_deploy_once(&w->client, &resolved);
 }
 
@@ -130,7 +133,7 @@ static void redeploy(struct watch *w)
 		client_complain("%s has changed", path);
 	deploy(w);
 	if (w->outcome != 0)
-		client_complain("the deployment failed; still watching");
+		client_complain("still watching for changes");
 }
 
 /* ---- the files ---- */
