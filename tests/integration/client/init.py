@@ -109,7 +109,8 @@ class Builds(Project):
 
     def test_other_projects_get_advice(self) -> None:
         self.refuses({"pom.xml": "<project>\n</a>"}, "pom.xml:2: invalid XML")
-        self.refuses({"pom.xml": pom("vertx-web")}, "init shop 'target/*.jar' --server")
+        self.refuses({"pom.xml": pom("vertx-web")}, "init shop 'target/shop-*.jar' --server")
+        self.refuses({"build.gradle": "plugins { id 'war' }"}, "servlet container")
         self.refuses({"pom.xml": pom(WEB, more="<packaging>pom</packaging>"), "web/pom.xml": ""},
                      "  web\n")
         self.refuses({"settings.gradle": "include 'app'", "app/build.gradle": ""}, "  app\n")
@@ -204,6 +205,8 @@ class Command(Project):
     def test_wrong_arguments_write_nothing(self) -> None:
         self.refuses({}, "does not save --env", "--env", "A=secret")
         self.refuses({}, "not a function name", "../shop")
+        self.refuses({}, "inside the project", "shop", "../shop.jar")
+        self.refuses({}, "nothing was written", "--port", "70000")
 
 
 unittest.main()

@@ -17,7 +17,7 @@
 #include "app/client/init/detect.h"
 #include "app/client/init/source.h"
 #include "app/client/init/starter.h"
-#include "app/client/project/file.h"
+#include "app/client/project/fields.h"
 #include "base/cleanup.h"
 
 #define NAME_BYTES_MAX 64
@@ -59,6 +59,18 @@ static int check_name(const char *name)
 			"current directory, and takes a name before any files",
 			name);
 	return CLIENT_EXIT_USAGE;
+}
+
+static int check_words(const struct client_line *line)
+{
+	for (size_t i = 2; i < line->n_words; i++) {
+		if (client_matches(line->words[i], "/* .. ../* */.. */../*")) {
+			client_complain("%s: must be a relative path inside the project",
+					line->words[i]);
+			return CLIENT_EXIT_USAGE;
+		}
+	}
+	return line->n_words > 1 ? check_name(line->words[1]) : 0;
 }
 
 static json_t *list_of(char *const *words, size_t n)
@@ -169,6 +181,18 @@ static void print_advice(const struct client_plan *p)
 		client_complain("next, run: jsl-client deploy");
 }
 
+/* The options may have values that deploy would refuse. */
+static bool is_valid(const char *text)
+{
+	struct client_project_file file = {0};
+	int r = client_project_file_parse(&file, (struct jsl_bytes){text, strlen(text)});
+
+	if (r == 0)
+		r = client_fields_check(&file);
+	client_project_file_deinit(&file);
+	return r == 0;
+}
+
 static int write_project(const struct client_plan *p, bool force)
 {
 	/* In ASCII, the text is also safe for a terminal. */
@@ -179,6 +203,10 @@ static int write_project(const struct client_plan *p, bool force)
 	if (json == NULL)
 		return client_usage("the arguments of init must be UTF-8");
 	text = client_format("%s\n", json);
+	if (!is_valid(text)) {
+		client_complain("nothing was written; correct the options of init");
+		return CLIENT_EXIT_USAGE;
+	}
 	if (p->kind != NULL)
 		client_complain("found %s", p->kind);
 	if ((p->needs_starter &&
@@ -205,8 +233,7 @@ int client_init(const struct client *c, const struct client_line *line)
 	int r;
 
 	(void)c;
-	if (check_options(line) != 0 ||
-	    (line->n_words > 1 && check_name(line->words[1]) != 0))
+	if (check_options(line) != 0 || check_words(line) != 0)
 		return CLIENT_EXIT_USAGE;
 	if (!force && lstat(CLIENT_PROJECT_FILE, &st) == 0) {
 		client_complain(

@@ -66,11 +66,18 @@ static int refuse_unknown(const struct client_plan *p, const struct client_build
 {
 	const char *name = client_string(p->fields, "name", "");
 
+	if (client_matches(b->archive, "*.war")) {
+		client_complain(
+			"%s builds a WAR that needs a servlet container; see \"Deploy a "
+			"WAR file\" in the guide to servers and frameworks",
+			b->file);
+		return CLIENT_EXIT_USAGE;
+	}
 	client_complain("%s: found no Spring Boot, Quarkus, Micronaut or Lambda handler; "
 			"say what to deploy, as in:",
 			b->file);
-	client_complain("  an HTTP server:  jsl-client init %s '%s/*.jar' --server", name,
-			strcmp(b->output, "target") == 0 ? "target" : "build/libs");
+	client_complain("  an HTTP server:  jsl-client init %s '%s' --server", name,
+			b->bundle != NULL ? b->bundle : b->archive);
 	client_complain("  a handler:       jsl-client init --handler CLASS[::METHOD]");
 	client_complain("  the source code: jsl-client init %s .", name);
 	return CLIENT_EXIT_USAGE;

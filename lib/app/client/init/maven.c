@@ -171,6 +171,7 @@ int client_maven_read(struct client_build *b, const char *text)
 	client_property_set(b->properties, "project.build.finalName",
 			    "${project.artifactId}-*");
 	add_project(b, project, b->file, 0);
+	/* This property is the version, so its current value must not enter a path. */
 	client_property_set(b->properties, "revision", "*");
 	boot = json_object_get(b->uses, "spring-boot-maven-plugin");
 	b->output = "target";
