@@ -157,6 +157,10 @@ class Frameworks(Project):
         ]:
             self.expect({"pom.xml": pom("quarkus-smallrye-health"), PROPERTIES: text}, **fields)
 
+    def test_quarkus_without_a_start_page_gets_a_path_to_try(self) -> None:
+        self.expect({"pom.xml": pom("quarkus-rest"), "src/main/java/A.java": '@Path("/hello")'})
+        self.assertIn("such as /hello ", self.messages)
+
     def test_micronaut_uses_its_shaded_jar(self) -> None:
         script = ('id("io.micronaut.application")\nid("com.gradleup.shadow")\nruntime("netty")\n'
                   'implementation("io.micronaut:micronaut-management")')

@@ -135,7 +135,7 @@ static int plan_sources(struct client_plan *p)
 		return CLIENT_EXIT_USAGE;
 	}
 	p->kind = "Java sources";
-	if (client_sources_mention(sources, "HttpServer.create") &&
+	if (client_sources_find(sources, "HttpServer.create") != NULL &&
 	    json_object_get(p->chosen, "handler") == NULL)
 		json_object_set_new(p->fields, "server", json_true());
 	return 0;

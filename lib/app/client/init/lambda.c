@@ -81,9 +81,10 @@ static void set_handler(struct client_plan *p, const struct client_build *b,
 /* For the handlers of AWS Serverless Java Container, which read a stream. */
 static const char *event_of(json_t *sources)
 {
-	if (client_sources_mention(sources, "getHttpApiV2ProxyHandler"))
+	if (client_sources_find(sources, "getHttpApiV2ProxyHandler") != NULL)
 		return "http-2.0";
-	return client_sources_mention(sources, "getAwsProxyHandler") ? "http-1.0" : NULL;
+	return client_sources_find(sources, "getAwsProxyHandler") != NULL ? "http-1.0"
+									  : NULL;
 }
 
 int client_plan_lambda(struct client_plan *p, const struct client_build *b)

@@ -220,6 +220,21 @@ static void set_quarkus_artifact(struct client_plan *p, const struct client_buil
 	client_plan_set(p, "artifact", artifact);
 }
 
+/* A new Quarkus project has a start page only in its development mode. */
+static void suggest_resource(struct client_plan *p)
+{
+	json_auto_t *sources = client_sources_read("src/main");
+	const char *annotation = client_sources_find(sources, "@Path(\"/");
+	char path[64];
+
+	if (access("src/main/resources/META-INF/resources/index.html", F_OK) != 0 &&
+	    annotation != NULL && sscanf(annotation, "@Path(\"/%63[^\"{]", path) == 1)
+		client_plan_note(p,
+				 "if the application has no start page, add a path such "
+				 "as /%s to its URL",
+				 path);
+}
+
 static void plan_quarkus(struct client_plan *p, const struct client_build *b)
 {
 	jsl_autofree char *root = join(setting(b, "quarkus.http.root-path", ""), "");
@@ -237,6 +252,7 @@ static void plan_quarkus(struct client_plan *p, const struct client_build *b)
 	if (client_build_uses(b, "quarkus-smallrye-health"))
 		set_health_path(p, ready, quarkus_doubt(b));
 	trust_gateway(p, b, "quarkus.http.proxy.proxy-address-forwarding", "true");
+	suggest_resource(p);
 }
 
 /* ---- Micronaut ---- */

@@ -33,10 +33,9 @@ static void replace_invalid_bytes(char *text)
 char *client_source_read(const char *path)
 {
 	jsl_autofree char *data = NULL;
-	jsl_autofree char *decoded = NULL;
 	struct jsl_bytes bytes = {0};
 	struct stat st;
-	char *text;
+	char *decoded, *text;
 
 	if (stat(path, &st) != 0 || !S_ISREG(st.st_mode) ||
 	    client_input_read(path, "a source file", FILE_MAX, &data, &bytes.len) != 0)
@@ -44,6 +43,7 @@ char *client_source_read(const char *path)
 	bytes.data = data;
 	decoded = client_decode(&bytes);
 	text = client_with_unix_lines(bytes);
+	free(decoded);
 	replace_invalid_bytes(text);
 	return text;
 }
@@ -171,15 +171,17 @@ json_t *client_sources_read(const char *dir)
 	return r.sources;
 }
 
-bool client_sources_mention(json_t *sources, const char *text)
+const char *client_sources_find(json_t *sources, const char *text)
 {
 	const char *path;
 	json_t *code;
 
 	json_object_foreach(sources, path, code)
 	{
-		if (strstr(json_string_value(code), text) != NULL)
-			return true;
+		const char *found = strstr(json_string_value(code), text);
+
+		if (found != NULL)
+			return found;
 	}
-	return false;
+	return NULL;
 }

@@ -26,7 +26,7 @@ void client_source_find_handlers(const char *code, json_t *handlers);
 /** The code of the sources below @dir, without comments, by their paths (given). */
 json_t *client_sources_read(const char *dir);
 
-/** Whether one of these @sources contains @text. */
-bool client_sources_mention(json_t *sources, const char *text);
+/** The first occurrence (borrowed) of @text in these @sources, or NULL. */
+const char *client_sources_find(json_t *sources, const char *text);
 
 #endif
