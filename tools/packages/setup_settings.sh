@@ -31,6 +31,7 @@ gateway "100"
 peer 1 { address = [::1]:8010 }
 END
 expect "comments and other sections are skipped" "$(setting 'gateway 100' token-file)" ''
+expect "a section can follow a comment" "$(setting 'gateway 1000' token-file)" other
 expect "a comment ends a word" "$(setting 'gateway 100' http)" 127.0.0.1:80
 
 untouched=$(head -n 6 "$conf")
