@@ -153,7 +153,7 @@ class Claims(unittest.TestCase):
                          r"(?s)STREAMS +SLEEPING\n.* cli\.test,\*\.cli\.test +2048 +32\n")
         api.ok("PUT", "/functions/cli", MIRROR | {"owner": "cli"})
         output = run_client("update", "cli", "--domain", "cli.test", "--domain", "a.cli.test=prod")
-        for line in ("it answers at http://cli.fn.test", "and at http://cli.test",
+        for line in ("for browsers at http://cli.fn.test", "for browsers at http://cli.test",
                      "and its alias prod at http://a.cli.test"):
             self.assertIn(f"{line}:{cluster.gateway.http_port}/\n", output)
         self.assertRegex(run_client("functions", "cli"),

@@ -37,7 +37,6 @@ static json_t *url_of_host(const struct client *c, const char *host)
 	return text;
 }
 
-/* Host names come first, because cookies and absolute links do not work below /fn/. */
 json_t *client_function_urls(const struct client *c, const json_t *function)
 {
 	const char *path = client_string(function, "path", NULL);
@@ -48,6 +47,9 @@ json_t *client_function_urls(const struct client *c, const json_t *function)
 	if (path == NULL ||
 	    strcmp(client_string(function, "kind", "program"), "program") == 0)
 		return urls;
+	while (len > 0 && c->gateway[len - 1] == '/')
+		len--;
+	json_array_append_new(urls, json_sprintf("%.*s%s", (int)len, c->gateway, path));
 	json_array_append_new(urls,
 			      url_of_host(c, client_string(function, "host", NULL)));
 	for (size_t i = 0; i < json_array_size(domains); i++) {
@@ -56,9 +58,6 @@ json_t *client_function_urls(const struct client *c, const json_t *function)
 		if (domain != NULL && strchr(domain, '=') == NULL)
 			json_array_append_new(urls, url_of_host(c, domain));
 	}
-	while (len > 0 && c->gateway[len - 1] == '/')
-		len--;
-	json_array_append_new(urls, json_sprintf("%.*s%s", (int)len, c->gateway, path));
 	return urls;
 }
 
@@ -72,6 +71,7 @@ static void print_alias_url(const struct client *c, const char *domain)
 				json_string_value(url));
 }
 
+/* Browsers need a host name: cookies and absolute links do not work below /fn/. */
 static void print_urls(const struct client *c, const json_t *request,
 		       const json_t *function)
 {
@@ -81,7 +81,7 @@ static void print_urls(const struct client *c, const json_t *request,
 	if (json_array_size(urls) == 0)
 		return;
 	for (size_t i = 0; i < json_array_size(urls); i++)
-		client_complain("%s at %s", i == 0 ? "it answers" : "and",
+		client_complain("%s at %s", i == 0 ? "it answers" : "and for browsers",
 				json_string_value(json_array_get(urls, i)));
 	for (size_t i = 0; i < json_array_size(domains); i++)
 		print_alias_url(c, json_string_value(json_array_get(domains, i)));

@@ -8,7 +8,7 @@
 
 /**
  * The URLs of the newest version of @function, as a list (given) that begins with the
- * best one for a browser. It is empty for a program, which is mostly used through `call`.
+ * one below /fn/. It is empty for a program, which is mostly used through `call`.
  */
 json_t *client_function_urls(const struct client *c, const json_t *function);
 
