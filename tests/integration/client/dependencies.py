@@ -92,17 +92,24 @@ class Dependencies(InFolder):
             deploy()
             self.assertEqual(len(starts()), runs, version)
 
-    def test_a_failure_stops_only_a_deployment_without_own_jars(self) -> None:
+    def test_a_failure_is_a_warning(self) -> None:
         write("broken")
         write("own.jar")
-        err = client("deploy f A.java", code=2).err
+        err = client("deploy f A.java", DEPLOYED).err
         self.assertIn("mvn: no ^[g:a\njsl-client: Maven cannot", err)
         self.assertEqual(jars(client("deploy f A.java --jar own.jar", HAS, DEPLOYED)), ["own.jar"])
         self.assertIn("continuing without", client("run A.java", OK).err)
 
+    def test_a_failure_does_not_replace_a_version_with_resolved_libraries(self) -> None:
+        stored = function(jars=[{"name": "maven/a.jar"}])
+        write("broken")
+        self.assertIn("nothing was stored", client("update f A.java", stored, code=2).err)
+        os.remove("bin/mvn")
+        self.assertIn("nothing was stored", client("deploy f A.java", stored=stored, code=2).err)
+
     def test_too_many_libraries_are_not_uploaded(self) -> None:
         ENV["MORE"] = f":{os.getcwd()}/a.jar" * 63
-        self.assertIn("65 libraries", client("deploy f A.java", code=2).err)
+        self.assertIn("65 libraries", client("deploy f A.java", DEPLOYED).err)
 
     def test_maven_is_optional(self) -> None:
         os.remove("bin/mvn")

@@ -21,6 +21,7 @@
 #include "app/client/commands/commands.h"
 #include "app/client/commands/deploy.h"
 #include "app/client/input/body.h"
+#include "app/client/input/dependencies.h"
 #include "app/client/input/env.h"
 #include "app/client/output/changes.h"
 #include "app/client/output/deployment.h"
@@ -91,6 +92,16 @@ static json_t *all_fields(const struct client_body *body, const struct client_li
 	if (client_option(line, "jdk") != NULL)
 		json_object_set(fields, "jdk", client_option(line, "jdk"));
 	return fields;
+}
+
+/* A version that lacks its JDBC driver would compile, and replace a working version. */
+static int check_dependencies(const struct client_body *body, const json_t *stored)
+{
+	if (!body->has_unresolved_deps || !client_dependencies_are_in(stored))
+		return 0;
+	client_complain("nothing was stored, because the current version uses //DEPS; "
+			"fix the error above, or add --no-deps");
+	return CLIENT_EXIT_USAGE;
 }
 
 /* ---- sending ---- */
@@ -277,7 +288,7 @@ static int read_update(const struct client *c, struct client_line line, const ch
 	line.kept = kept;
 	if (line.n_words > 2)
 		client_archive_keep_layout(&line, line.words[2]);
-	if (read_function(body, &line) != 0)
+	if (read_function(body, &line) != 0 || check_dependencies(body, kept) != 0)
 		return CLIENT_EXIT_USAGE;
 	/* The cluster cannot tell a self-contained jar from a zip with the main jar. */
 	if (has_code(body) && has(kept, "main_jar") && !has(body->json, "main_jar"))
@@ -338,6 +349,8 @@ static int replace_version(const struct client *c, const struct client_resolved 
 			   !has(fields, "server") && !has(fields, "handler") &&
 			   !has(resolved->file.json, "server");
 
+	if (check_dependencies(body, replaced) != 0)
+		return CLIENT_EXIT_USAGE;
 	if (!uses_project_file(&replacement) &&
 	    client_settings_print_resets(replaced, fields) > 0)
 		client_complain(

@@ -200,7 +200,8 @@ int client_body_init(struct client_body *b, const struct client_line *line, size
 	if (r == 0)
 		r = client_body_add_cases(b, line);
 	if (r == 0)
-		r = client_dependencies_attach(b->json, &b->data, &b->project, line);
+		r = client_dependencies_attach(b->json, &b->data, &b->project, line,
+					       &b->has_unresolved_deps);
 	return r;
 }
 

@@ -25,6 +25,7 @@ struct client_body {
 	struct client_project project;
 	struct client_archive archive;
 	bool reads_input; /* a source seems to read standard input */
+	bool has_unresolved_deps;
 	struct client_attachments data;
 };
 

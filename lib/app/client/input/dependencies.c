@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The libraries of //DEPS; see dependencies.h. To Java those lines are comments, and the
- * program may get its libraries in another way, so most failures are only warnings.
+ * program may get its libraries in another way, so a failure is only a warning.
  */
 
 #include "config.h"
@@ -131,33 +131,35 @@ static int attach(json_t *jars, struct client_attachments *data, const char *pat
 	return client_attach_path(data, place, path);
 }
 
-/* A version that lacks its JDBC driver would compile, and replace a working version. */
-static int report_failure(int outcome, const json_t *jars, const struct client_line *line)
+static void warn_of_failure(int outcome)
 {
-	if (outcome == CLIENT_MAVEN_MISSING) {
+	if (outcome == CLIENT_MAVEN_MISSING)
 		client_complain(
 			"warning: //DEPS is ignored because mvn is not on the PATH; "
 			"install Maven, or use --jar and --no-deps");
-		return 0;
-	}
-	if (client_command_deploys(line) && json_array_size(jars) == 0) {
+	else
 		client_complain(
-			"nothing was stored; fix //DEPS, or ignore it with --no-deps");
-		return CLIENT_EXIT_USAGE;
-	}
-	client_complain("warning: continuing without //DEPS; --no-deps skips Maven");
-	return 0;
+			"warning: continuing without //DEPS; --no-deps skips Maven");
+}
+
+bool client_dependencies_are_in(const json_t *request)
+{
+	const json_t *jars = json_object_get(request, "jars");
+	json_auto_t *own = own_jars(jars);
+
+	return json_array_size(own) < json_array_size(jars);
 }
 
 int client_dependencies_attach(json_t *request, struct client_attachments *data,
 			       const struct client_project *project,
-			       const struct client_line *line)
+			       const struct client_line *line, bool *ret_unresolved)
 {
 	json_auto_t *jars = own_jars(effective(request, line, "jars"));
 	json_auto_t *dependencies = json_object();
 	json_auto_t *paths = json_array();
 	int r;
 
+	*ret_unresolved = false;
 	if (!is_enabled(line))
 		return 0;
 	read_sources(dependencies, json_object_get(request, "sources"), project->sources);
@@ -168,8 +170,11 @@ int client_dependencies_attach(json_t *request, struct client_attachments *data,
 	if (json_object_size(dependencies) == 0)
 		return 0;
 	r = resolve(paths, dependencies, jars);
-	if (r != 0)
-		return report_failure(r, jars, line);
+	if (r != 0) {
+		warn_of_failure(r);
+		*ret_unresolved = true;
+		return 0;
+	}
 	for (size_t i = 0; r == 0 && i < json_array_size(paths); i++)
 		r = attach(jars, data, json_string_value(json_array_get(paths, i)));
 	if (json_array_size(jars) > 0)

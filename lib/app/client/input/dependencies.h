@@ -9,10 +9,14 @@
 
 /**
  * Append the libraries to `jars` of @request, which already has the sources and the jars
- * of @project. Returns 0, or CLIENT_EXIT_USAGE after an error message.
+ * of @project. If they cannot be resolved, this warns and sets @ret_unresolved.
+ * Returns 0, or CLIENT_EXIT_USAGE after an error message.
  */
 int client_dependencies_attach(json_t *request, struct client_attachments *data,
 			       const struct client_project *project,
-			       const struct client_line *line);
+			       const struct client_line *line, bool *ret_unresolved);
+
+/** Whether @request has libraries that come from //DEPS. */
+bool client_dependencies_are_in(const json_t *request);
 
 #endif
