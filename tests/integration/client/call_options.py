@@ -36,6 +36,7 @@ class Calls(unittest.TestCase):
 
     def test_deploy_does_not_take_an_option_of_java_for_a_method(self) -> None:
         self.assertIn("--jvm-option", client("deploy f A.java -Xss2m", code=2).err)
+        self.assertIn("--memory-mb", client("run A.java -Xmx1g", code=2).err)
 
     def test_an_invalid_call_is_not_sent(self) -> None:
         for words in ["/../../keys", "/a/%2E./b", "-X A/B", "-H s3cret", "-H A:s3cret\r\nB:c",

@@ -391,13 +391,19 @@ static int wrong_option(char **argv, int opt)
 	return CLIENT_EXIT_USAGE;
 }
 
-/* Only call has -X. With deploy, it is an option for java, such as -Xmx1g. */
+/* Only call has -X. With a program, it is an option for java, such as -Xmx1g. */
 static int check_java_option(const struct client_line *line)
 {
-	if (client_option(line, "method") == NULL || !client_command_deploys(line))
+	if (client_option(line, "method") == NULL)
 		return 0;
-	client_complain("wrong option -X (deploy takes options for java as in "
-			"--jvm-option -Xss2m)");
+	if (client_command_deploys(line))
+		client_complain("wrong option -X (deploy takes options for java as in "
+				"--jvm-option -Xss2m)");
+	else if (client_command_is(line, "run") || client_command_is(line, "submit"))
+		client_complain("wrong option -X (use --memory-mb or --stack-mb; options "
+				"of the program go behind --)");
+	else
+		return 0;
 	return CLIENT_EXIT_USAGE;
 }
 
