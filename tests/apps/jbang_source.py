@@ -39,10 +39,11 @@ class Maven(unittest.TestCase):
         self.assertEqual(self.client("run", "2.18.2").stdout, "2.18.2")
         self.assertNotIn("Maven", self.client("deploy f", "2.18.2").stderr)
         self.client("update f", "2.18.3")
+        self.assertIn("nothing was stored", self.client("deploy f", "0.0.0", 2).stderr)
         self.assertEqual(api.ok("POST", "/fn/f").text, "2.18.3")
 
     def test_an_unknown_version_is_named(self) -> None:
-        self.assertRegex(self.client("deploy g", "0.0.0", 2).stderr, "mvn: .*jackson-bom.*0.0.0")
+        self.assertRegex(self.client("deploy g", "0.0.0", 126).stderr, "mvn: .*jackson-bom.*0.0.0")
 
 
 with cluster:
