@@ -69,10 +69,10 @@ packages() {
 	esac
 }
 
+# build_tests DIR: optimizes only the simulators. For other tests, that takes longer than it saves.
 build_tests() {
-	# Optimizing the other tests takes longer than it saves.
-	make -s -C build/plain -j"$(nproc)" simulators
-	make -s -C build/plain -j"$(nproc)" check TESTS= CFLAGS='-g -O0'
+	make -s -C "$1" -j"$(nproc)" simulators
+	make -s -C "$1" -j"$(nproc)" check TESTS= CFLAGS='-g -O0'
 }
 
 # part NAME: returns 0 if it passed.
@@ -83,20 +83,20 @@ part() {
 	case $1 in
 	plain)
 		build build/plain --enable-werror
-		build_tests
+		build_tests build/plain
 		make -s -C build/plain check
 		;;
 	sanitize)
 		build build/sanitize --enable-werror --enable-sanitize=address,undefined CC=clang
-		make -s -C build/sanitize -j"$(nproc)" check TESTS=
+		build_tests build/sanitize
 		make -s -C build/sanitize check-sanitize
 		;;
 	system | long)
-		build_tests
+		build_tests build/plain
 		make -s -C build/plain "check-$1"
 		;;
 	valgrind)
-		build_tests
+		build_tests build/plain
 		make -s -C build/plain valgrind
 		;;
 	distcheck)
