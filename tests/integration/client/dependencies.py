@@ -9,11 +9,11 @@ import unittest
 from pathlib import Path
 from xml.etree import ElementTree
 
-from commands import CREATED, InFolder
+from commands import CREATED, OK, InFolder
 from layouts import write
 from scripted import ENV, Run, client
 from updates import function
-from uploads import DEPLOYED, HAS, OK
+from uploads import DEPLOYED, HAS
 
 MAVEN = """#!/bin/sh
 read -r stolen_input
@@ -32,7 +32,7 @@ def starts() -> list[Path]:
 
 def declared(section: str = ".") -> list[str]:
     pom = ElementTree.parse(starts()[-1] / "pom.xml")
-    return [" ".join(element.text for element in dependency)
+    return [" ".join(element.text or "" for element in dependency)
             for dependency in pom.findall(f"{section}/dependencies/dependency")]
 
 
@@ -50,7 +50,7 @@ class Dependencies(InFolder):
         write("bin/mvn", MAVEN)
         os.chmod("bin/mvn", 0o755)
         for tool in "ls", "sed":  # for the wrapper script of libtool
-            os.symlink(shutil.which(tool), f"bin/{tool}")
+            os.symlink(str(shutil.which(tool)), f"bin/{tool}")
         write("starts")
         write("A.java", "//DEPS g:a:1\n")
         work = os.getcwd()

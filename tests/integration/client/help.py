@@ -22,6 +22,8 @@ def output(*words: str) -> str:
 
 
 class Help(unittest.TestCase):
+    pages: dict[str, str]
+
     @classmethod
     def setUpClass(cls) -> None:
         cls.pages = {name: output("help", name) for name in output("__complete", "COMMAND").split()}
@@ -51,12 +53,12 @@ class Help(unittest.TestCase):
         manual = Path(os.environ["JSL_SRC"], "man/jsl.conf.5").read_text()
         for name in ["compile-wall-ms", "wall-ms", "cpu-ms", "memory-mb", "stack-mb", "output-kb",
                      "processes", "disk-mb", "archive-mb"]:
-            default = re.search(r"default: (\d+)", self.meanings("deploy")[f"--{name}"])[1]
+            default = re.findall(r"default: (\d+)", self.meanings("deploy")[f"--{name}"])[0]
             self.assertIn(default, re.findall(rf"Ic {name} No = (\d+)", manual), name)
 
     def test_each_command_has_examples_with_valid_options(self) -> None:
         for command in self.pages.keys() - {"help", "version"}:
-            examples = re.search(r"\nExamples?:\n((?:  .+\n)+)", self.pages[command])[1]
+            examples = re.findall(r"\nExamples?:\n((?:  .+\n)+)", self.pages[command])[0]
             options = output("__complete", command).split()
             for example in examples.splitlines():
                 words = shlex.split(example.partition("jsl-client ")[2].partition(" -- ")[0])

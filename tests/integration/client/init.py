@@ -45,7 +45,7 @@ class Project(unittest.TestCase):
 
     def init(self, *arguments: str) -> dict[str, Any]:
         self.run_init(0, *arguments)
-        return json.loads((self.dir / "jsl.json").read_text())
+        return dict(json.loads((self.dir / "jsl.json").read_text()))
 
     def expect(self, files: dict[str, str], *arguments: str, **fields: Any) -> None:
         with self.subTest(files=files):
@@ -148,6 +148,7 @@ class Frameworks(Project):
         self.assertIn("may require a login", self.messages)
 
     def test_quarkus_follows_its_production_profile(self) -> None:
+        fields: Any
         for text, fields in [
             ("", {"artifact": "target/quarkus-app", "main_jar": "quarkus-run.jar"}),
             ("quarkus.package.jar.type=uber-jar", {"artifact": "target/*-runner.jar"}),

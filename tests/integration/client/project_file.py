@@ -17,8 +17,10 @@ from layouts import jar, write
 from scripted import CLIENT, NO_FUNCTION, Request, answer, client, execute
 from uploads import DEPLOYED, HAS
 
+# Only some machines have the types of jsonschema.
+# mypy: no-warn-unused-ignores
 try:
-    from jsonschema import Draft7Validator
+    from jsonschema import Draft7Validator  # type: ignore
 except ImportError:
     restart_with_system_python("python3-jsonschema")
 
@@ -34,7 +36,7 @@ public class A implements HttpHandler {
 cluster = Cluster(token=TOKEN).start()
 
 
-def project(**fields: object) -> dict[str, Any]:
+def project(**fields: Any) -> dict[str, Any]:
     """Writes the file, with the artifact in line 3 and further fields from line 4 on."""
     document = {"name": "f", "artifact": "A.java", **fields}
     FILE.write_text(json.dumps(document, indent=2))
@@ -166,6 +168,8 @@ class Schema(InFolder):
     def test_the_schema_and_the_client_refuse_the_same_fields(self) -> None:
         api = tomllib.loads((SOURCE / "proto/fields.toml").read_text())
         names = {*api["request"], *api["limits"], *SCHEMA["properties"]} - {"limits"}
+        value: Any
+        document: Any
         for value in (None, True, -1, 0, 1, 257, 2**32, 0.5, "", "public", "a b", [], ["a"], [""],
                       ["a", "a"], [1], list("abcdefghijklmnopq"), {}):
             fields = dict.fromkeys(names, value)
@@ -204,6 +208,7 @@ class RealCluster(InFolder):
         self.assertIn('access: stays "public"', self.deploy()[0])
 
     def test_a_field_that_the_cluster_refuses_has_its_line(self) -> None:
+        fields: Any
         for line, fields in [(4, {"port": 80}), (4, {"health_path": "up"}), (4, {"schedule": "x"}),
                              (6, {"jvm_options": ["-Da=b", "-jar"]}), (4, {"min_instances": 9}),
                              (4, {"network": ["db.invalid:1"]}), (4, {"jdk": "0"}),

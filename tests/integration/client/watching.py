@@ -34,8 +34,11 @@ class Watching(InFolder):
     def watch(self, words: str) -> None:
         self.listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         self.child = self.enterContext(launched(f"deploy --watch {words}".strip(), self.listener))
+        assert self.child.stderr is not None
+        self.stderr = self.child.stderr
 
-    def respond(self, start: str, response: bytes, meanwhile: Callable = lambda: None) -> Any:
+    def respond(self, start: str, response: bytes,
+                meanwhile: Callable[[], object] = lambda: None) -> Any:
         """Waits for the request that begins with `start`. Only queries may precede it."""
         while True:
             with self.listener.accept()[0] as connection:
@@ -48,12 +51,12 @@ class Watching(InFolder):
                 connection.sendall(HAS if " /files/" in request.line else NO_FUNCTION)
 
     def poll(self, response: bytes = page("")) -> str:
-        return self.respond("GET /functions/f/logs", response)
+        return str(self.respond("GET /functions/f/logs", response))
 
     def expect_message(self, text: str) -> None:
-        os.set_blocking(self.child.stderr.fileno(), False)
+        os.set_blocking(self.stderr.fileno(), False)
         err = b""
-        while text.encode() not in (err := err + (self.child.stderr.read() or b"")):
+        while text.encode() not in (err := err + (self.stderr.read() or b"")):
             self.poll()
 
 
@@ -99,7 +102,7 @@ class Sources(Watching):
     def test_the_project_file_is_read_again(self) -> None:
         save("jsl.json", "{")
         self.watch("")
-        self.assertIn(b"jsl.json:1", self.child.stderr.readline())
+        self.assertIn(b"jsl.json:1", self.stderr.readline())
         for name in "f", "g":
             save("jsl.json", f'{{"name": "{name}", "artifact": "A.java"}}')
             self.respond(f"PUT /functions/{name}", DEPLOYED)

@@ -16,8 +16,7 @@
 #include "base/util.h"
 
 #define SOURCES	      "src/main"
-#define WILDCARDS_MAX 4 /* in one path; with links, each multiplies the work of glob() \
-			 */
+#define WILDCARDS_MAX 4 /* in one path; each multiplies the work of glob() */
 
 /* One path of the file. */
 struct entry {
