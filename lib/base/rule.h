@@ -302,6 +302,12 @@ enum jsl_rule {
 	JSL_RULE_S33_POOL,         /* all rows have a bound */
 	JSL_RULE_S33_OUTBOX,       /* unapplied rows count */
 	JSL_RULE_S33_CAPACITY,     /* a SUBMIT reserves its row */
+	JSL_RULE_S33_VERSIONS,     /* each version keeps its best attempt */
+	JSL_RULE_S33_FITS,         /* kept attempts fit their row's cost */
+	JSL_RULE_S48_KEPT,         /* a regraded attempt stays */
+	JSL_RULE_S48_LATE,         /* an older version's job is regraded */
+	JSL_RULE_S48_VERDICT,      /* only a verdict replaces a mark */
+	JSL_RULE_S48_ENDED,        /* a student cannot cancel a regrade */
 	JSL_RULE_W10_NEEDS,        /* a handler's run names its feature */
 	JSL_RULE_W10_GATEWAY,      /* an old gateway stores no handler */
 	JSL_RULE_W1_REPLY,         /* a change waits for the gateways */
