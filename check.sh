@@ -12,6 +12,8 @@ FULL_PARTS='lint sanitize long apps abi dist valgrind coverage'
 RELEASE_PARTS='dist abi lint distcheck packages sanitize valgrind long apps mutants'
 # A skipped check fails these parts in CI. The others have tests that a container cannot run.
 CI_STRICT_PARTS='lint system abi'
+# A third of clang's default, which halves the time of clang-tidy. The other modes use the default.
+CI_ANALYZER_NODES=75000
 # A part fails if it takes longer.
 CI_PART_MINUTES=35
 PART_MINUTES=360
@@ -219,7 +221,10 @@ mkdir -p build
 : >build/results
 : >build/failed
 : >build/times
-[ "$mode" != --ci ] || export CI=true # a test that lacks a package then fails
+if [ "$mode" = --ci ]; then
+	export CI=true # a test that lacks a package then fails
+	export ANALYZER_NODES=$CI_ANALYZER_NODES
+fi
 install_missing
 if [ "${parts%% *}" != plain ]; then
 	build build/plain --enable-werror

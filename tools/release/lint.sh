@@ -5,8 +5,11 @@
 # tests of the source tree in STYLE_TESTS: the format, shell scripts, JavaScript, the API reference.
 # Any finding is a failure.
 # LINT_FLAGS are the flags of the compiler. JSL_BUILD has the generated headers.
+# ANALYZER_NODES bounds the program states that clang's static analyzer explores in each function.
 set -eu
 : "${JSL_SRC:?the top of the source tree}" "${LINT_FLAGS:?}"
+[ -z "${ANALYZER_NODES:-}" ] ||
+	LINT_FLAGS="$LINT_FLAGS -Xclang -analyzer-config -Xclang max-nodes=$ANALYZER_NODES"
 export LINT_FLAGS
 cd "$JSL_SRC"
 rc=0
