@@ -36,7 +36,7 @@ struct jsl_http_pass;
 struct jsl_http_req;
 
 #define JSL_HTTP_HEAD_MAX    16384 /* bytes of a request's head */
-#define JSL_HTTP_ROUTES_MAX  64
+#define JSL_HTTP_ROUTES_MAX  80
 #define JSL_HTTP_ORIGINS_MAX 64
 #define JSL_HTTP_KEY_LEN     JSL_LEDGER_KEY_LEN
 #define JSL_HTTP_TOKENS_MAX  4
