@@ -56,6 +56,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/grading/csv_write.c \
 	%D%/grading/key_name.c %D%/grading/key_name.h \
 	%D%/grading/layout.c %D%/grading/layout.h \
+	%D%/grading/regrade.c %D%/grading/regrade.h \
 	%D%/grading/results.c %D%/grading/results.h \
 	%D%/init/build.c %D%/init/build.h \
 	%D%/init/detect.c %D%/init/detect.h \

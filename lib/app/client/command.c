@@ -14,6 +14,7 @@
 #include "app/client/cli/settings.h"
 #include "app/client/command.h"
 #include "app/client/commands/commands.h"
+#include "app/client/grading/regrade.h"
 #include "app/client/grading/results.h"
 #include "app/client/mcp/server.h"
 #include "app/client/output/outputs.h"
@@ -227,6 +228,13 @@ static const struct command {
 	 "the most ok cases. A student gets only its own row.",
 	 .topic = RUN, .summary = "Print the students' results for a task",
 	 .example = "results homework-1 --csv"},
+	{"regrade", client_regrade, 1, 1, 0, READS,
+	 " NAME", "regrade takes the name of one task",
+	 "Grade the kept submissions of a task with its newest version, wait until that\n"
+	 "has finished, and print the results that changed. The regrade continues if you\n"
+	 "interrupt the command. Exit with 1 if a result is still outdated.",
+	 .topic = RUN, .summary = "Grade the submissions again after changing a task",
+	 .example = "regrade homework-1"},
 	{"login", client_login, 0, 2, 0, 0,
 	 " [NAME] [URL]", "login takes a name and a URL: login prod https://jsl.example.org",
 	 "Check an API key or admin token, save it, and make its gateway the default.\n"

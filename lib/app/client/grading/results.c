@@ -183,19 +183,11 @@ static int take_page(const struct client *c, const json_t *page, const char *dir
 	return 0;
 }
 
-static int fetch_rows(const struct client *c, const struct client_line *line,
-		      json_t *rows)
+static int fetch_pages(const struct client *c, const char *name, const char *query,
+		       const char *dir, json_t *rows)
 {
-	const char *name = line->words[1],
-		   *dir = client_string(line->options, "save", NULL);
-	jsl_autofree char *query = client_path(
-		"/functions/", name,
-		c->json || dir != NULL ? "/results" : "/results?sources=false");
 	json_auto_t *after = NULL;
 
-	if (query == NULL || (dir != NULL && check_directory(dir) != 0))
-		return CLIENT_EXIT_USAGE;
-	client_add_parameter(&query, "key", client_option(line, "key"));
 	for (;;) {
 		json_auto_t *page = fetch_page(c, name, query, after);
 		json_t *next = json_object_get(page, "next");
@@ -207,6 +199,32 @@ static int fetch_rows(const struct client *c, const struct client_line *line,
 		json_decref(after);
 		after = json_incref(next);
 	}
+}
+
+json_t *client_results_fetch(const struct client *c, const char *name)
+{
+	jsl_autofree char *query =
+		client_path("/functions/", name, "/results?sources=false");
+	json_auto_t *rows = json_array();
+
+	if (query == NULL || fetch_pages(c, name, query, NULL, rows) != 0)
+		return NULL;
+	return json_incref(rows);
+}
+
+static int fetch_rows(const struct client *c, const struct client_line *line,
+		      json_t *rows)
+{
+	const char *name = line->words[1],
+		   *dir = client_string(line->options, "save", NULL);
+	jsl_autofree char *query = client_path(
+		"/functions/", name,
+		c->json || dir != NULL ? "/results" : "/results?sources=false");
+
+	if (query == NULL || (dir != NULL && check_directory(dir) != 0))
+		return CLIENT_EXIT_USAGE;
+	client_add_parameter(&query, "key", client_option(line, "key"));
+	return fetch_pages(c, name, query, dir, rows);
 }
 
 static int print_csv(const json_t *rows)

@@ -10,4 +10,7 @@
 /** Returns the exit code. */
 int client_results(const struct client *c, const struct client_line *line);
 
+/** All rows of the task @name without sources (given); NULL after an error message. */
+json_t *client_results_fetch(const struct client *c, const char *name);
+
 #endif

@@ -225,9 +225,9 @@ void client_resolved_explain(const struct client_resolved *r, const char *detail
  * NAME. */
 static bool lacks_name(const struct client_line *line)
 {
-	static const char *const commands[] = {"alias",	    "call",    "env",
-					       "instances", "results", "rollback",
-					       "schedule",  "threads", "update"};
+	static const char *const commands[] = {
+		"alias",   "call",     "env",	   "instances", "regrade",
+		"results", "rollback", "schedule", "threads",	"update"};
 
 	/* These arguments cannot be mistaken for a name. */
 	if (line->n_words > 1)
