@@ -29,6 +29,14 @@ const char *jsl_timestamp_format(uint64_t us, char ret_text[JSL_TIMESTAMP_MAX])
 	return ret_text;
 }
 
+const char *jsl_timestamp_format_short(uint64_t us, char ret_text[JSL_TIMESTAMP_MAX])
+{
+	(void)jsl_timestamp_format(us, ret_text);
+	if (us % SECOND_US == 0)
+		memcpy(ret_text + strcspn(ret_text, "."), "Z", sizeof("Z"));
+	return ret_text;
+}
+
 static bool read_one_of(const char **at, const char *characters)
 {
 	if (**at == '\0' || strchr(characters, **at) == NULL)
@@ -112,6 +120,17 @@ bool jsl_timestamp_parse(const char *text, uint64_t *ret_us)
 	if (*text != '\0' || seconds < 0)
 		return false;
 	*ret_us = (uint64_t)seconds * SECOND_US + us;
+	return true;
+}
+
+bool jsl_timestamp_parse_zoned(const char *text, uint64_t *ret_us)
+{
+	uint64_t us;
+
+	if (!jsl_timestamp_parse(text, &us) ||
+	    strpbrk(text + strlen("YYYY-MM-DD"), "Zz+-") == NULL)
+		return false;
+	*ret_us = jsl_min(us, LAST_SECOND * SECOND_US);
 	return true;
 }
 

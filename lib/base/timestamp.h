@@ -13,8 +13,16 @@
 #define JSL_TIMESTAMP_PAST_RULE \
 	"a duration such as 30s, 10m, 2h or 1d, or a time such as 2026-12-18T14:30:00Z"
 
+/** Likewise for jsl_timestamp_parse_zoned(). */
+#define JSL_TIMESTAMP_ZONED_RULE                                                      \
+	"a date and time with an offset from UTC, such as 2027-01-31T23:59:00+01:00 " \
+	"or 2027-01-31T22:59:00Z"
+
 /** Write @us in UTC as RFC 3339 specifies, and return @ret_text. */
 const char *jsl_timestamp_format(uint64_t us, char ret_text[JSL_TIMESTAMP_MAX]);
+
+/** Likewise, but a whole second has no fraction. */
+const char *jsl_timestamp_format_short(uint64_t us, char ret_text[JSL_TIMESTAMP_MAX]);
 
 /**
  * Parse a time of RFC 3339. The seconds or the whole time of day may be missing, and the
@@ -24,5 +32,8 @@ bool jsl_timestamp_parse(const char *text, uint64_t *ret_us);
 
 /** Likewise, but @text may also be a duration before @now_us, such as "1h30m". */
 bool jsl_timestamp_parse_past(const char *text, uint64_t now_us, uint64_t *ret_us);
+
+/** Like jsl_timestamp_parse(), but @text must have a time of day and a zone. */
+bool jsl_timestamp_parse_zoned(const char *text, uint64_t *ret_us);
 
 #endif

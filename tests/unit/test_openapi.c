@@ -189,24 +189,39 @@ static void check_words(const struct jsl_field *f, const json_t *words)
 				  f->words[i]);
 }
 
+static const char *format_of(const struct jsl_field *f)
+{
+	if (f->kind == JSL_FIELD_TIME)
+		return "date-time";
+	return f->max > INT32_MAX ? "int64" : "";
+}
+
+static const char *name_of_maximum(const struct jsl_field *f)
+{
+	if (f->kind == JSL_FIELD_BYTES)
+		return "maxLength";
+	return f->kind == JSL_FIELD_LIST ? "maxItems" : "maximum";
+}
+
 static void check_field(const struct jsl_field *f, json_t *schema_or_ref)
 {
 	const json_t *schema = resolve("schemas", schema_or_ref);
 	const json_t *items = resolve("schemas", json_object_get(schema, "items"));
 	const json_t *types = json_object_get(schema, "type");
+	bool nullable = f->kind == JSL_FIELD_SCHEDULE || f->kind == JSL_FIELD_TIME;
 	bool list = f->kind == JSL_FIELD_LIST;
 
 	ck_assert_msg(schema != NULL, "the field %s is missing", f->name);
-	if (f->kind == JSL_FIELD_SCHEDULE && json_is_array(types)) /* with null */
+	if (nullable && json_is_array(types))
 		ck_assert_pstr_eq(json_string_value(json_array_get(types, 0)), "string");
 	else
 		check_text(f, schema, "type", type_of(f->kind));
-	check_text(f, schema, "format", f->max > INT32_MAX ? "int64" : "");
+	check_text(f, schema, "format", format_of(f));
 	check_text(f, schema, "contentEncoding",
 		   f->kind == JSL_FIELD_BASE64 ? "base64" : "");
 	check_bound(f, schema, list ? "minItems" : "minimum", f->min);
 	/* The format implies this maximum, and JavaScript cannot hold it. */
-	check_bound(f, schema, list ? "maxItems" : "maximum",
+	check_bound(f, schema, name_of_maximum(f),
 		    f->max < INT64_MAX && f->words == NULL ? f->max : 0);
 	if (f->kind == JSL_FIELD_WORD)
 		check_words(f, json_object_get(schema, "enum"));

@@ -21,7 +21,8 @@ def kind(field: Field, option: Option) -> str:
         # A value that outlasts the request needs --NAME=no to turn it off.
         is_setting = field.table == "key" or field.scope in ("function", "instance")
         return "SWITCH" if is_setting else "FLAG"
-    return "SECONDS" if option.value == "TIME" else KINDS.get(field.type, "TEXT")
+    is_duration = field.type == "integer" and option.value == "TIME"
+    return "SECONDS" if is_duration else KINDS.get(field.type, "TEXT")
 
 
 def value_name(field: Field, option: Option) -> str:

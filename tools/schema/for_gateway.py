@@ -3,9 +3,8 @@
 
 from c_text import NOTICE, initializer, string
 from english import series
-from table import Field, SchemaError, Tables, public_settings
+from table import Field, Tables, public_settings
 
-ROWS_MAX = 64  # the reader has one bit for each row
 KINDS = {"integer": "NUMBER", "boolean": "BOOL"}
 
 
@@ -32,10 +31,9 @@ def row(field: Field) -> str:
 
 
 def array(name: str, fields: list[Field]) -> str:
-    if len(fields) > ROWS_MAX:
-        raise SchemaError(f"{name} has more than {ROWS_MAX} fields; widen the reader's struct seen")
+    check = f'_Static_assert({len(fields)} <= JSL_FIELDS_ROWS_MAX, "raise the limit");'
     rows = "".join(map(row, fields))
-    return f"\nconst struct jsl_field jsl_fields_{name}[] = {{\n{rows}\t{{0}},\n}};\n"
+    return f"\n{check}\nconst struct jsl_field jsl_fields_{name}[] = {{\n{rows}\t{{0}},\n}};\n"
 
 
 def source(tables: Tables) -> str:

@@ -18,7 +18,8 @@ LINKS = {"source": "[source files](#source-files)", "file": "[files](#data-files
          "jar": "[libraries](#libraries)", "case": "[test cases](#test-cases)",
          "limits": "[limits](#limits)"}
 TYPES = {"real": "number, 0 or more", "boolean": "boolean", "base64": "string in base64",
-         "sha256": "hash of a stored file", "variables": "object of strings"}
+         "sha256": "hash of a stored file", "variables": "object of strings",
+         "time": "RFC 3339 time with an offset"}
 
 
 def select(tables: Tables, name: str) -> list[Field]:
@@ -45,7 +46,7 @@ def values(field: Field) -> str:
         return f"{field.min or 'up'} to {field.max} {LINKS.get(field.of, 'strings')}"
     if field.type == "object":
         return LINKS[field.of]
-    if field.type == "schedule":
+    if field.type in ("schedule", "bytes") and field.max:
         return f"string of up to {field.max} bytes"
     return field.rule.text if field.rule else TYPES.get(field.type, "string")
 

@@ -27,6 +27,7 @@ FIXED: dict[str, Json] = {
     "real": {"type": "number", "minimum": 0},
     "boolean": {"type": "boolean"},
     "base64": {"type": "string", "contentEncoding": "base64"},
+    "time": {"type": ["string", "null"], "format": "date-time"},
     "sha256": reference("FileHash"),
     "variables": {"type": "object",
                   "propertyNames": {"pattern": "^[A-Za-z_][A-Za-z0-9_]{0,127}$"},
@@ -55,6 +56,8 @@ def value_schema(field: Field, tables: Tables) -> Json:
         return {"type": "string", "enum": field.words}
     if field.type == "schedule":
         return {"type": ["string", "null"], "maxLength": field.max}
+    if field.type == "bytes" and field.max:
+        return {"type": "string", "maxLength": field.max}
     if field.type == "object":
         return reference(COMPONENTS[field.of])
     if field.type == "list":

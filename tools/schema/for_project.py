@@ -12,7 +12,8 @@ from table import Field, Tables
 # A project is shared with others, so it holds no secrets and makes no one-time decisions.
 EXCLUDED = {"env", "owner", "force", "function"}
 TYPES = {"integer": "INTEGER", "real": "REAL", "boolean": "BOOLEAN", "word": "WORD", "text": "TEXT",
-         "schedule": "TEXT_OR_NULL", "list": "TEXTS", "object": "OBJECT"}
+         "schedule": "TEXT_OR_NULL", "time": "TEXT_OR_NULL", "bytes": "PATH", "list": "TEXTS",
+         "object": "OBJECT"}
 
 PATH = {"type": "string", "minLength": 1}
 PATHS = {"anyOf": [PATH, {"type": "array", "items": PATH}]}
@@ -61,10 +62,12 @@ def rows(tables: Tables) -> str:
 
 def property_schema(field: Field, tables: Tables) -> Json:
     description = english.meaning_and_default(field)
+    subject = field.help.split(". ")[0]  # the rest may describe the form in a request
+    if field.type == "bytes":
+        return {**PATH, "description": f"{subject}. The value is the path of a text file."}
     if type_of(field) == "PATH":
         return {**PATH, "description": f"{description} The value is the path of their directory."}
     if type_of(field) == "PATHS":
-        subject = field.help.split(". ")[0]  # the rest may describe the form in a request
         return {**PATHS, "description": f"{subject}. The value is a path or a list of paths."}
     if field.type == "object":
         return {**object_schema(field.of, tables), "description": description}

@@ -83,6 +83,8 @@ def permissions(tables: Tables, role: str) -> str:
 def range_violations(field: Field) -> list[str]:
     if field.type == "list":
         return [f"r->{field.member}->n_of > {field.max}"]
+    if field.type == "bytes" and field.max:
+        return [f"r->{field.member}.len > {field.max}"]
     if field.type not in ("integer", "word"):
         return []
     value = f"(uint32_t)r->{field.member}"

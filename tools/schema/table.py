@@ -10,8 +10,8 @@ from typing import Any, Literal
 
 UINT32_MAX = 2**32 - 1
 
-Type = Literal["integer", "real", "boolean", "text", "word", "function", "schedule", "bytes",
-               "base64", "sha256", "source", "variables", "object", "list"]
+Type = Literal["integer", "real", "boolean", "text", "word", "function", "schedule", "time",
+               "bytes", "base64", "sha256", "source", "variables", "object", "list"]
 
 # Which requests may have a field:
 #   run       all, including /compileandrun
@@ -61,7 +61,7 @@ class Field:
 
     # Values.
     min: int = 0  # of an integer, or of the length of a list
-    max: int = 0  # the table may name a constant of jsl/job.h instead
+    max: int = 0  # also of bytes; the table may name a constant of jsl/job.h instead
     default: int = 0
     server_default: int = 0  # replaces the default for a server
     zero: str = ""  # the meaning of 0
@@ -112,7 +112,7 @@ class Field:
 
     @property
     def is_scalar(self) -> bool:
-        return self.type in ("integer", "real", "boolean", "word")
+        return self.type in ("integer", "real", "boolean", "word", "time")
 
     @property
     def is_of_function(self) -> bool:

@@ -152,6 +152,8 @@ static char *settings_of(ProtobufCBinaryData packed)
 	settings.env = request->env; /* jsl_fields_json() writes only the names */
 	settings.schedule = request->schedule;
 	settings.domains = request->domains;
+	settings.has_deadline = request->has_deadline;
+	settings.deadline = request->deadline;
 	settings.has_force = settings.force = request->force;
 	settings.owner = request->owner;
 	fields = jsl_fields_json(jsl_fields_request, &settings.base);

@@ -181,14 +181,34 @@ static json_t *limits_json(const struct jsl_gateway *g, const Store__Endpoint *e
 	return jsl_fields_json(jsl_fields_limits, &limits.base);
 }
 
+static void add_statement_and_starter(json_t **o, const Store__RpcReply *reply)
+{
+	const Store__Files *starter = reply->starter;
+	json_auto_t *files = json_array();
+
+	if (reply->has_statement)
+		jsl_json_set(o, "statement",
+			     jsl_json_bytes((struct jsl_bytes){reply->statement.data,
+							       reply->statement.len}));
+	if (starter == NULL)
+		return;
+	for (size_t i = 0; i < starter->n_of; i++)
+		jsl_json_append(&files, jsl_fields_json(jsl_fields_source,
+							&starter->of[i]->base));
+	jsl_json_set(o, "starter", json_incref(files));
+}
+
 static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	const Store__FunctionView *view = jsl_named_function_view(x, reply);
 	json_t *o = jsl_function_describe(x, view);
 
+	add_statement_and_starter(&o, reply);
 	if (reply->samples != NULL && view->endpoint != NULL) {
 		jsl_json_set(&o, "samples", jsl_render_samples(reply->samples));
 		jsl_json_set(&o, "limits", limits_json(x->gateway, view->endpoint));
+		if (reply->samples->junit)
+			jsl_json_set(&o, "junit", json_true());
 	}
 	jsl_json_set(&o, "versions", all_of(reply, jsl_render_version));
 	/* Only the owner and administrators get the request. */

@@ -19,12 +19,13 @@
 #include "app/http/http.h"
 #include "app/store/model/crontab.h"
 #include "base/cleanup.h"
+#include "base/timestamp.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
-#define RESETS_MAX 128 /* all rows of two tables */
-#define SHOWN_MAX  64  /* bytes of an unknown name */
-#define SCALAR_MAX 64  /* bytes of a number */
+#define RESETS_MAX (2 * JSL_FIELDS_ROWS_MAX) /* all rows of two tables */
+#define SHOWN_MAX  64			     /* bytes of an unknown name */
+#define SCALAR_MAX 64			     /* bytes of a number */
 #define VALUES_MAX 4096
 #define DEPTH_MAX  16
 
@@ -140,6 +141,17 @@ static bool check_schedule(struct jsl_reader *r, const char *text)
 	       jsl_reader_refuse(r, 400, "%s: %s", r->path, why);
 }
 
+static bool set_time(struct jsl_reader *r, uint64_t *at_ms, const char *text)
+{
+	uint64_t us;
+
+	if (!jsl_timestamp_parse_zoned(text, &us))
+		return jsl_reader_refuse(r, 400, "%s '%.60s' must be %s", r->path, text,
+					 JSL_TIMESTAMP_ZONED_RULE);
+	*at_ms = jsl_max(us / 1000, 1);
+	return true;
+}
+
 static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCMessage *m,
 		     struct jsl_bytes value)
 {
@@ -157,6 +169,8 @@ static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCM
 		return set_bool(r, place(f, m), text);
 	if (f->kind == JSL_FIELD_WORD)
 		return set_word(r, f, place(f, m), text);
+	if (f->kind == JSL_FIELD_TIME)
+		return set_time(r, place(f, m), text);
 	*(char **)place(f, m) = text;
 	if (f->kind == JSL_FIELD_SCHEDULE)
 		return check_schedule(r, text);
@@ -209,7 +223,13 @@ static bool set_string(struct jsl_reader *r, const struct jsl_field *f,
 	case JSL_FIELD_SOURCE:
 		*(Store__Files **)place(f, m) = jsl_reader_files(r, &value, 1);
 		return r->status == 0;
-	case JSL_FIELD_BYTES: break;
+	case JSL_FIELD_BYTES:
+		if (f->max != 0 && value.len > f->max)
+			jsl_reader_refuse(
+				r, 413,
+				"%s has %zu bytes, and the limit is %llu: shorten it",
+				r->path, value.len, (unsigned long long)f->max);
+		break;
 	case JSL_FIELD_BASE64: jsl_reader_base64(r, &value); break;
 	case JSL_FIELD_SHA256: decode_sha256(r, &value); break;
 	default: return set_text(r, f, m, value);
@@ -444,9 +464,9 @@ static bool read_value(struct jsl_reader *r, const struct jsl_field *f,
 	}
 }
 
-/* The rows that an object has named, and those with a value, as bits. */
+/* The rows that an object has named, and those with a value. */
 struct seen {
-	uint64_t rows, values;
+	bool rows[JSL_FIELDS_ROWS_MAX], values[JSL_FIELDS_ROWS_MAX];
 };
 
 /* Rows with the same role exclude each other. */
@@ -461,9 +481,9 @@ static const char *role(const struct jsl_field *f)
 static const struct jsl_field *given(const struct jsl_field *fields,
 				     const struct seen *seen, const struct jsl_field *f)
 {
-	for (uint64_t bits = seen->values; bits != 0; bits >>= 1, fields++)
-		if ((bits & 1) != 0 && strcmp(role(fields), role(f)) == 0)
-			return fields;
+	for (size_t i = 0; fields[i].name != NULL; i++)
+		if (seen->values[i] && strcmp(role(&fields[i]), role(f)) == 0)
+			return &fields[i];
 	return NULL;
 }
 
@@ -494,13 +514,17 @@ static bool has_default(const struct jsl_field *f)
 	return true;
 }
 
-/* Outside a PATCH, null is the same as a missing field, except that it ends a schedule.
- */
+/* Outside a PATCH, null is the same as a missing field, except that it removes a
+ * schedule or a time. */
 static bool read_null(struct jsl_reader *r, const struct jsl_field *f,
 		      ProtobufCMessage *m)
 {
 	if (f->kind == JSL_FIELD_SCHEDULE) {
 		*(const char **)place(f, m) = "";
+		return true;
+	}
+	if (f->kind == JSL_FIELD_TIME) {
+		*(uint64_t *)place(f, m) = 0;
 		return true;
 	}
 	if (r->resets == NULL)
@@ -529,15 +553,15 @@ static bool read_field(struct jsl_reader *r, const struct jsl_field *fields,
 		return is_of_function(r);
 	if (f->stored && r->lenient)
 		return complain(r, "is a field of stored jobs:", "use POST /jobs");
-	if ((seen->rows & (UINT64_C(1) << (f - fields))) != 0)
+	if (seen->rows[f - fields])
 		return must_be(r, "given once");
-	seen->rows |= UINT64_C(1) << (f - fields);
+	seen->rows[f - fields] = true;
 	if (take(r, "null"))
 		return read_null(r, f, m);
 	rival = given(fields, seen, f);
 	if (rival != NULL)
 		return complain(r, "cannot be given together with", rival->name);
-	seen->values |= UINT64_C(1) << (f - fields);
+	seen->values[f - fields] = true;
 	return read_value(r, f, m);
 }
 
@@ -549,8 +573,8 @@ static bool read_object(struct jsl_reader *r, const struct jsl_field *fields,
 
 	if (m == NULL || !take(r, "{"))
 		return must_be(r, "a JSON object");
-	while (!take(r, "}")) {
-		if (seen.rows != 0 && !take(r, ","))
+	for (size_t n = 0; !take(r, "}"); n++) {
+		if (n > 0 && !take(r, ","))
 			return malformed(r, "',' or '}' expected");
 		if (!read_field(r, fields, m, &seen))
 			return false;

@@ -10,6 +10,8 @@
 
 #include "app/gateway/parse/rules.h"
 
+#define JSL_FIELDS_ROWS_MAX 128 /* of one table */
+
 enum jsl_field_kind {
 	JSL_FIELD_NUMBER, /* from min to max */
 	JSL_FIELD_REAL,	  /* 0 or more */
@@ -18,7 +20,8 @@ enum jsl_field_kind {
 	JSL_FIELD_WORD,	    /* one of `words`; the member is its index */
 	JSL_FIELD_FUNCTION, /* NAME; @3 or @prod set the member `version` or `alias` */
 	JSL_FIELD_SCHEDULE, /* a crontab; the member is "" for null */
-	JSL_FIELD_BYTES,
+	JSL_FIELD_TIME,	    /* RFC 3339; the member is ms since 1970, or 0 for null */
+	JSL_FIELD_BYTES,    /* at most max, unless that is 0 */
 	JSL_FIELD_BASE64,
 	JSL_FIELD_SHA256,    /* of a stored file, in hexadecimal digits */
 	JSL_FIELD_SOURCE,    /* a string that stands for a list of one file */

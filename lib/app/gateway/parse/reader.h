@@ -29,7 +29,7 @@ struct jsl_reader {
 	bool in_secret;	     /* a refusal must not quote the input here */
 	const char *warning; /* about the first source that is no UTF-8, or NULL */
 	int status;	     /* of HTTP; 0: nothing is refused */
-	char why[768];	     /* it names the field and its limit */
+	char why[1024];	     /* it names the field and its limit */
 	char path[128];	     /* of the field that is being read, like "cases[3].stdin" */
 	const char *start, *at, *end; /* of the JSON */
 	Store__Texts *resets; /* of a PATCH, as in an RpcRequest; otherwise NULL */

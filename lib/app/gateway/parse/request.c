@@ -226,9 +226,11 @@ bool jsl_request_read(struct jsl_reader *r, const char *type, struct jsl_bytes b
 	drop_boms(request->sources);
 	drop_boms(request->support);
 	drop_boms(request->checker);
+	drop_boms(request->starter);
 	return (r->lenient || jsl_request_check_names(r, "sources", request->sources)) &&
 	       jsl_request_check_names(r, "support", request->support) &&
 	       jsl_request_check_names(r, "checker", request->checker) &&
+	       jsl_request_check_names(r, "starter", request->starter) &&
 	       jsl_request_check_names(r, "files", request->files) &&
 	       check_cases(r, request->cases);
 }

@@ -8,6 +8,7 @@
 #include "app/gateway/parse/variables.h"
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/json.h"
+#include "base/timestamp.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
@@ -115,6 +116,14 @@ json_t *jsl_fields_word_json(const char *name, uint32_t index)
 	return word_json(f, index);
 }
 
+static json_t *time_json(uint64_t ms)
+{
+	char text[JSL_TIMESTAMP_MAX];
+
+	return ms != 0 ? json_string(jsl_timestamp_format_short(ms * 1000, text))
+		       : json_null();
+}
+
 static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 {
 	void *at = jsl_field_at(f, m);
@@ -126,6 +135,7 @@ static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 	case JSL_FIELD_TEXT: return jsl_json_text(*(char **)at);
 	case JSL_FIELD_SCHEDULE:
 		return **(char **)at != '\0' ? jsl_json_text(*(char **)at) : json_null();
+	case JSL_FIELD_TIME: return time_json(*(uint64_t *)at);
 	case JSL_FIELD_WORD: return word_json(f, *(uint32_t *)at);
 	case JSL_FIELD_FUNCTION: return qualified_json(*(char **)at, m);
 	case JSL_FIELD_BYTES: return jsl_json_bytes(bytes_of(at));

@@ -283,6 +283,9 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	jsl_json_set(&o, "access", jsl_fields_word_json("access", e->access));
 	jsl_json_set(&o, "private", json_boolean(e->is_private));
 	set_if(&o, "task", view->is_assignment);
+	if (view->deadline != 0)
+		jsl_json_set(&o, "deadline", jsl_render_time(view->deadline));
+	set_if(&o, "closed", view->closed);
 	jsl_json_set(&o, "aliases", jsl_render_aliases(view));
 	if (view->domains != NULL)
 		jsl_json_set(&o, "domains",
@@ -311,6 +314,8 @@ json_t *jsl_render_version(const Store__FunctionView *view)
 			jsl_json_append(&names, jsl_json_text(view->aliases[i]->name));
 	jsl_json_set(&o, "aliases", names);
 	/* These belong to the whole function. */
+	(void)json_object_del(o, "deadline");
+	(void)json_object_del(o, "closed");
 	(void)json_object_del(o, "domains");
 	(void)json_object_del(o, "problems");
 	return o;

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Assignments in RPCs; see assignments.h. */
 
+#include <fnmatch.h>
 #include <inttypes.h>
 
 #include "app/store/api/assignments.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/state/assignment.h"
 #include "app/store/state/endpoint.h"
+#include "base/timestamp.h"
 #include "base/utf8.h"
 
 /* Bytes of each text of a sample, and of the texts of all samples. */
@@ -61,6 +63,69 @@ bool jsl_store__check_student(struct jsl_store *s, struct jsl_store_waiter *w,
 				  own->function, v->meta->version);
 	else if (jsl_assignment_is(&s->state, v))
 		check_solution(s, w, own);
+	return !w->replied;
+}
+
+bool jsl_store__check_deadline(struct jsl_store *s, struct jsl_store_waiter *w,
+			       const Store__Job *job)
+{
+	char text[JSL_TIMESTAMP_MAX];
+	uint64_t deadline_ms;
+
+	if (!job->has_teacher ||
+	    !jsl_assignment_is_closed(&s->state, job->function, job->created))
+		return true;
+	deadline_ms = jsl_state_settings(&s->state, job->function)->deadline;
+	jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+			  "the task %s closed at its deadline, %s, so this submission "
+			  "was not accepted",
+			  job->function,
+			  jsl_timestamp_format_short(deadline_ms * 1000, text));
+	return false;
+}
+
+/* ---- settings ---- */
+
+/* The first setting of @r that only a task can have, or NULL. Removals do not count. */
+static const char *task_setting(const Store__Request *r)
+{
+	if (r->statement.len > 0)
+		return "statement";
+	if (r->starter != NULL && r->starter->n_of > 0)
+		return "starter";
+	return r->deadline != 0 ? "deadline" : NULL;
+}
+
+static void check_starter(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Files *files)
+{
+	if (store__files__get_packed_size(files) > JSL_ASSIGNMENT_SOURCES_MAX)
+		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
+				  "starter: the files may have %u KiB together, like a "
+				  "solution; remove some",
+				  JSL_ASSIGNMENT_SOURCES_MAX >> 10);
+	for (size_t i = 0; !w->replied && i < files->n_of; i++)
+		if (fnmatch("?*.java", files->of[i]->name, 0) != 0)
+			jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+					  "starter[%zu] must be a Java source with a "
+					  "unique name, such as Main.java",
+					  i);
+}
+
+bool jsl_store__check_task_settings(struct jsl_store *s, struct jsl_store_waiter *w,
+				    const Store__Request *r, const Store__Request *code,
+				    const Store__Settings *settings)
+{
+	const char *field = task_setting(r);
+
+	if (field != NULL && !jsl_assignment_is_with(code, settings))
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"%s: only a task has this setting; deploy %s with cases and "
+			"private (--cases DIR --private), or with support (--support)",
+			field, w->rpc->name);
+	else if (r->starter != NULL)
+		check_starter(s, w, r->starter);
 	return !w->replied;
 }
 
@@ -120,6 +185,14 @@ static bool shows_samples(const struct jsl_store *s, const struct jsl_store_wait
 		jsl_endpoint_access(&s->state, v) != STORE__ACCESS__ACCESS_OWNER);
 }
 
+static void add_statement_and_starter(Store__RpcReply *reply,
+				      const Store__Settings *settings)
+{
+	reply->has_statement = settings->has_statement;
+	reply->statement = settings->statement;
+	reply->starter = settings->starter;
+}
+
 void jsl_store__reply_with_samples(struct jsl_store *s, struct jsl_store_waiter *w,
 				   const struct jsl_state_version *v,
 				   Store__RpcReply reply)
@@ -133,8 +206,13 @@ void jsl_store__reply_with_samples(struct jsl_store *s, struct jsl_store_waiter 
 	if (each == NULL)
 		return;
 	samples.of = list;
+	samples.has_junit = samples.junit = v != NULL && v->request->junit;
 	if (shows_samples(s, w, v))
 		reply.samples = &samples;
+	if (v != NULL &&
+	    (reply.samples != NULL || jsl_state_may_read(w->caller, v->owner)))
+		add_statement_and_starter(&reply,
+					  jsl_state_settings(&s->state, v->meta->name));
 	for (size_t i = 0; reply.samples != NULL && i < n && i < JSL_COUNT(list); i++) {
 		if (!cases->of[i]->sample)
 			continue;

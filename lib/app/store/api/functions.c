@@ -22,6 +22,7 @@
 #include "app/store/model/references.h"
 #include "app/store/objects/ownership.h"
 #include "app/store/objects/versions.h"
+#include "app/store/state/assignment.h"
 #include "app/store/state/services.h"
 
 /* ---- storing ---- */
@@ -69,29 +70,19 @@ static void propose(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__propose(s, w, p);
 }
 
-/* Moves the settings out of @request. Returns @settings, or NULL if there are none. A new
- * function that copies @base keeps out the clients that @base keeps out. Hidden code
- * makes all versions private, because the older ones may have the same cases. */
-static Store__Settings *take_settings(const struct jsl_state *st, const char *name,
-				      Store__Request *request,
-				      const struct jsl_state_version *base,
+/* Moves the settings out of @request. Returns @settings, or NULL if there are none.
+ * Hidden code makes all versions private, because the older ones may have the same cases.
+ */
+static Store__Settings *take_settings(const char *name, Store__Request *request,
 				      Store__Settings *settings)
 {
 	store__settings__init(settings);
 	settings->name = (char *)name;
-	if (base != NULL && jsl_state_function(st, name, 0) == NULL) {
-		const Store__Settings *of_base = jsl_state_settings(st, base->meta->name);
-
-		if (of_base->access == STORE__ACCESS__ACCESS_OWNER)
-			JSL_STORE_SET(settings, access, of_base->access);
-		if (of_base->is_private || of_base->n_env > 0)
-			JSL_STORE_SET(settings, is_private, true);
-	}
 	if (jsl_plan_has_hidden_code(request))
 		JSL_STORE_SET(settings, is_private, true);
 	if (jsl_settings_take(settings, request))
 		return settings;
-	return settings->has_access || settings->has_is_private ? settings : NULL;
+	return settings->has_is_private ? settings : NULL;
 }
 
 static bool sets_schedule(const Store__Request *r)
@@ -254,6 +245,7 @@ static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
 		code = last->request;
 	}
 	return check_fields(s, w, request, code) && check_hosting(s, w, request, owner) &&
+	       jsl_store__check_task_settings(s, w, request, code, &next.settings) &&
 	       jsl_store__check_application(s, w, request, owner) &&
 	       jsl_store__check_targets(s, w, request, owner) &&
 	       check_transfer(s, w, code, &next.settings, owner);
@@ -295,7 +287,7 @@ static void store_request(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	c.name = w->rpc->name;
 	c.has_request = !jsl_plan_is_only_settings(request);
-	c.settings = take_settings(&s->state, w->rpc->name, request, base, &settings);
+	c.settings = take_settings(w->rpc->name, request, &settings);
 	if (own->force || w->rpc->force) {
 		JSL_STORE_SET(&c, force, true);
 		c.settings = &settings; /* they count the revisions */
@@ -341,6 +333,22 @@ static void pin_and_store(struct jsl_store *s, struct jsl_store_waiter *w,
 	store_request(s, w, &request, base, owner);
 }
 
+/* A new copy keeps out the clients that its base keeps out. If it is a task, it also has
+ * the same statement and starter files. */
+static void inherit_settings(Store__Request *r, const Store__Settings *of_base)
+{
+	if (!r->has_access && of_base->access == STORE__ACCESS__ACCESS_OWNER)
+		JSL_STORE_SET(r, access, of_base->access);
+	if (!r->has_is_private && (of_base->is_private || of_base->n_env > 0))
+		JSL_STORE_SET(r, is_private, true);
+	if (!jsl_assignment_is_with(r, &(Store__Settings){.is_private = r->is_private}))
+		return;
+	if (!r->has_statement && of_base->has_statement)
+		JSL_STORE_SET(r, statement, of_base->statement);
+	if (r->starter == NULL)
+		r->starter = of_base->starter;
+}
+
 /* A function that names a base function gets a copy of its fields and limits. */
 static void store_copy(struct jsl_store *s, struct jsl_store_waiter *w,
 		       const struct jsl_plan *plan, const struct jsl_state_version *base,
@@ -352,6 +360,9 @@ static void store_copy(struct jsl_store *s, struct jsl_store_waiter *w,
 	request.function = request.alias = NULL;
 	request.has_version = false;
 	request.limits = &limits;
+	if (jsl_state_function(&s->state, w->rpc->name, 0) == NULL)
+		inherit_settings(&request,
+				 jsl_state_settings(&s->state, base->meta->name));
 	if (!jsl_state_may_read(w->caller, base->owner))
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "function: only its owner may copy %s",
@@ -420,11 +431,16 @@ static int compare_functions(const void *a, const void *b)
 	return r != 0 ? r : (x->version < y->version) - (x->version > y->version);
 }
 
-static bool is_asked_for(const struct jsl_state *st, const Store__RpcRequest *rpc,
+static bool is_asked_for(const struct jsl_state *st, const struct jsl_store_waiter *w,
 			 const struct jsl_state_version *v)
 {
+	const Store__RpcRequest *rpc = w->rpc;
+
 	if (rpc->name != NULL)
 		return strcmp(rpc->name, v->meta->name) == 0;
+	if (w->caller->key->submit_only && v->owner != w->caller &&
+	    jsl_endpoint_access(st, v) == STORE__ACCESS__ACCESS_OWNER)
+		return false;
 	return rpc->all_versions || jsl_state_function(st, v->meta->name, 0) == v;
 }
 
@@ -456,7 +472,7 @@ void jsl_store__serve_functions(struct jsl_store *s, struct jsl_store_waiter *w)
 	if (v != NULL && jsl_state_may_read(w->caller, v->owner) && can_show(w->from, v))
 		JSL_STORE_SET(&reply, request, jsl_store_bytes(v->packed));
 	for (size_t i = 0; i < o->n && n < max; i++) {
-		if (!is_asked_for(&s->state, w->rpc, jsl_order_at(o, i)))
+		if (!is_asked_for(&s->state, w, jsl_order_at(o, i)))
 			continue;
 		list[n] = jsl_store__function_view(&views[n], s, w, jsl_order_at(o, i));
 		n++;

@@ -2,6 +2,7 @@
 /* The RPCs about jobs and calls; see jobs.h. */
 
 #include "app/store/api/applications.h"
+#include "app/store/api/assignments.h"
 #include "app/store/api/functions.h"
 #include "app/store/api/jobs.h"
 #include "app/store/api/replies.h"
@@ -411,7 +412,8 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 	if (!is_call && jsl_plan_collects(request) && !d->job.answer_only)
 		JSL_STORE_SET(&d->job, collects, true);
 	jsl_plan_collect(&d->plan, &d->job);
-	if (!grant(s, w, own, d))
+	if ((!admitted && !jsl_store__check_deadline(s, w, &d->job)) ||
+	    !grant(s, w, own, d))
 		return;
 	runs = jsl_store__need(s, add_runs(s, w, d));
 	if (runs == NULL ||

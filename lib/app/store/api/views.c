@@ -50,6 +50,17 @@ static void show_schedule(Store__FunctionView *view, const struct jsl_store *s)
 		      jsl_schedule_next_run(&s->state, settings, s->time.wall_ms));
 }
 
+static void show_deadline(Store__FunctionView *view, const struct jsl_store *s)
+{
+	const char *name = view->version->name;
+
+	view->deadline = jsl_state_settings(&s->state, name)->deadline;
+	view->has_deadline = view->deadline != 0;
+	view->has_closed = view->closed =
+		view->is_assignment &&
+		jsl_assignment_is_closed(&s->state, name, s->time.wall_ms);
+}
+
 Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *draft,
 					      const struct jsl_store *s,
 					      const struct jsl_store_waiter *w,
@@ -68,6 +79,7 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 	view->domains = jsl_state_settings(&s->state, v->meta->name)->domains;
 	view->aliases = draft->aliases;
 	view->n_aliases = jsl_aliases_list(&s->state, v->meta->name, draft->aliases);
+	show_deadline(view, s);
 	if (w->owner != v->meta->owner && w->owner != JSL_STATE_ADMIN)
 		return view;
 	show_code(view, &s->state, v->request);

@@ -17,6 +17,7 @@
 static bool reset_setting(Store__Request *r, const char *name)
 {
 	static const Store__Texts none = STORE__TEXTS__INIT;
+	static const Store__Files no_files = STORE__FILES__INIT;
 
 	if (strcmp(name, "access") == 0)
 		JSL_STORE_SET(r, access, STORE__ACCESS__ACCESS_KEYS);
@@ -26,6 +27,10 @@ static bool reset_setting(Store__Request *r, const char *name)
 		r->schedule = (char *)"";
 	else if (strcmp(name, "domains") == 0)
 		r->domains = (Store__Texts *)&none;
+	else if (strcmp(name, "statement") == 0)
+		JSL_STORE_SET(r, statement, (ProtobufCBinaryData){0});
+	else if (strcmp(name, "starter") == 0)
+		r->starter = (Store__Files *)&no_files;
 	else
 		return false;
 	return true;

@@ -9,9 +9,9 @@
 #include "app/store/model/fields.h"
 #include "app/store/model/settings.h"
 #include "base/rule.h"
-#include "base/util.h"
 
 #define VARIABLE_COST 128
+#define FILE_COST     128
 
 /* ---- out of a request ---- */
 
@@ -33,6 +33,16 @@ bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 	if (request->domains != NULL) {
 		to->domains = request->domains;
 		request->domains = NULL;
+		named = true;
+	}
+	if (request->has_statement) {
+		JSL_STORE_SET(to, statement, request->statement);
+		request->has_statement = false;
+		named = true;
+	}
+	if (request->starter != NULL) {
+		to->starter = request->starter;
+		request->starter = NULL;
 		named = true;
 	}
 	return named;
@@ -148,6 +158,48 @@ static bool is_sound_env(const Store__Settings *settings)
 	       env_bytes(settings) <= JSL_SPEC_VARIABLES_BYTES_MAX;
 }
 
+/* ---- the statement and the starter files ---- */
+
+static void merge_statement(struct jsl_settings *m, const Store__Settings *by)
+{
+	if (!by->has_statement || jsl_store_same(m->settings.statement, by->statement))
+		return;
+	m->settings.statement = by->statement;
+	m->settings.has_statement = by->statement.len > 0;
+	m->changed = true;
+}
+
+static size_t count_files(const Store__Files *files)
+{
+	return files != NULL ? files->n_of : 0;
+}
+
+static bool files_equal(const Store__Files *a, const Store__Files *b)
+{
+	if (count_files(a) != count_files(b))
+		return false;
+	for (size_t i = 0; i < count_files(a); i++)
+		if (strcmp(a->of[i]->name, b->of[i]->name) != 0 ||
+		    !jsl_store_same(a->of[i]->text, b->of[i]->text))
+			return false;
+	return true;
+}
+
+static void merge_starter(struct jsl_settings *m, Store__Files *by)
+{
+	if (by == NULL || files_equal(m->settings.starter, by))
+		return;
+	m->settings.starter = by->n_of > 0 ? by : NULL;
+	m->changed = true;
+}
+
+static uint64_t starter_cost(const Store__Files *files)
+{
+	return files != NULL
+		       ? files->n_of * FILE_COST + store__files__get_packed_size(files)
+		       : 0;
+}
+
 /* ---- all settings ---- */
 
 /* The same text changes nothing, so a PUT that repeats it loses no missed tick (S30). */
@@ -191,12 +243,15 @@ void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 	merge_env(m, by);
 	merge_schedule(m, by->schedule);
 	merge_domains(m, by->domains);
+	merge_statement(m, by);
+	merge_starter(m, by->starter);
 }
 
 uint64_t jsl_settings_cost(const Store__Settings *settings)
 {
 	return settings->n_env * VARIABLE_COST + env_bytes(settings) +
-	       jsl_domains_cost(settings->domains);
+	       jsl_domains_cost(settings->domains) + settings->statement.len +
+	       starter_cost(settings->starter);
 }
 
 static uint64_t variable_cost(const Store__Variable *v)
@@ -204,17 +259,27 @@ static uint64_t variable_cost(const Store__Variable *v)
 	return v->value != NULL ? VARIABLE_COST + strlen(v->name) + strlen(v->value) : 0;
 }
 
+static uint64_t increase(uint64_t before, uint64_t after)
+{
+	return after > before ? after - before : 0;
+}
+
 uint64_t jsl_settings_growth(const Store__Settings *now, const Store__Settings *by)
 {
-	uint64_t growth = by != NULL ? jsl_domains_growth(now->domains, by->domains) : 0;
+	uint64_t growth;
 
-	for (size_t i = 0; by != NULL && i < by->n_env; i++) {
+	if (by == NULL)
+		return 0;
+	growth = jsl_domains_growth(now->domains, by->domains) +
+		 increase(now->statement.len, by->statement.len) +
+		 increase(starter_cost(now->starter), starter_cost(by->starter));
+	for (size_t i = 0; i < by->n_env; i++) {
 		uint64_t before = 0;
 
 		for (size_t k = 0; k < now->n_env; k++)
 			if (strcmp(now->env[k]->name, by->env[i]->name) == 0)
 				before = variable_cost(now->env[k]);
-		growth += jsl_max(variable_cost(by->env[i]), before) - before;
+		growth += increase(before, variable_cost(by->env[i]));
 	}
 	return growth;
 }

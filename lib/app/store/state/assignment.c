@@ -6,8 +6,13 @@
 
 bool jsl_assignment_is(const struct jsl_state *st, const struct jsl_state_version *v)
 {
-	return (v->request->cases != NULL || jsl_plan_has_support(v->request)) &&
-	       jsl_state_is_private(st, v);
+	return jsl_assignment_is_with(v->request, jsl_state_settings(st, v->meta->name));
+}
+
+bool jsl_assignment_is_with(const Store__Request *code, const Store__Settings *settings)
+{
+	return (code->cases != NULL || jsl_plan_has_support(code)) &&
+	       (jsl_plan_is_private(code) || settings->is_private || settings->n_env > 0);
 }
 
 bool jsl_assignment_is_named(const struct jsl_state *st, const char *name)
@@ -17,6 +22,14 @@ bool jsl_assignment_is_named(const struct jsl_state *st, const char *name)
 	while (v != NULL && !jsl_assignment_is(st, v))
 		v = jsl_state_older(st, v);
 	return v != NULL;
+}
+
+bool jsl_assignment_is_closed(const struct jsl_state *st, const char *name,
+			      uint64_t wall_ms)
+{
+	uint64_t deadline_ms = jsl_state_settings(st, name)->deadline;
+
+	return deadline_ms != 0 && wall_ms > deadline_ms;
 }
 
 static bool is_blank(ProtobufCBinaryData text)

@@ -19,8 +19,15 @@
 
 bool jsl_assignment_is(const struct jsl_state *st, const struct jsl_state_version *v);
 
+/** Likewise, for a version with @code in a function with @settings. */
+bool jsl_assignment_is_with(const Store__Request *code, const Store__Settings *settings);
+
 /** True if a listed version of the function @name is an assignment. */
 bool jsl_assignment_is_named(const struct jsl_state *st, const char *name);
+
+/** True if the function @name has a deadline before @wall_ms. */
+bool jsl_assignment_is_closed(const struct jsl_state *st, const char *name,
+			      uint64_t wall_ms);
 
 /** True if @r has a source that is more than white space. */
 bool jsl_assignment_has_solution(const Store__Request *r);
