@@ -105,8 +105,10 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/report.c %D%/output/report.h \
 	%D%/output/result.c %D%/output/result.h \
 	%D%/output/rollout.c %D%/output/rollout.h \
+	%D%/output/saved_sources.c %D%/output/saved_sources.h \
 	%D%/output/show.c %D%/output/show.h \
 	%D%/output/table.c %D%/output/table.h \
+	%D%/output/task.c %D%/output/task.h \
 	%D%/project/fields.c %D%/project/fields.h \
 	%D%/project/file.c %D%/project/file.h \
 	%D%/project/paths.c %D%/project/paths.h \

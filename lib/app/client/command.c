@@ -188,11 +188,12 @@ static const struct command {
 	 .topic = INSPECT, .summary = "Call a function",
 	 .example = "call tax\n"
 		    "call shop /items/7 -X DELETE -H 'If-Match: 3'"},
-	{"functions", client_functions, 0, 1, 0, READS,
+	{"functions", client_functions, 0, 1, 0, READS | CLIENT_SAVE,
 	 " [NAME]", "functions takes one name at most",
-	 "List the functions, or print the versions, URLs and settings of one.",
+	 "List the functions, or print the versions, URLs and settings of one. For a task,\n"
+	 "also print its statement, samples and deadline; --save writes its starter files.",
 	 .topic = INSPECT, .summary = "List the functions, or describe one",
-	 .example = "functions shop"},
+	 .example = "functions shop\nfunctions homework-1 --save ."},
 	{"env", client_env, 1, ANY, 0, READS | CLIENT_ENV_FILE | CLIENT_DELETE | CLIENT_FORCE,
 	 " NAME [VAR[=VALUE]...]", "env needs a function, as in: env shop DB_PASSWORD",
 	 "Set environment variables of a function, and list their names. Without a VALUE,\n"

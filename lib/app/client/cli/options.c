@@ -126,7 +126,7 @@ static const struct row {
 	{CLIENT_CLASS, "dry-run", FLAG,
 	 .help = "only print the names of these keys"},
 	{CLIENT_RESULTS, "csv", FLAG, .help = "print CSV for a spreadsheet"},
-	{CLIENT_RESULTS, "save", BYTES, "DIR", .help = "write the sources to DIR/KEY/"},
+	{CLIENT_RESULTS | CLIENT_SAVE, "save", BYTES, "DIR", .help = "write the source files below DIR"},
 	{CLIENT_REPORT, "junit-xml", BYTES, "FILE", .help = "write a report for CI systems"},
 	{CLIENT_REPORT, "outputs", BYTES, "DIR", .help = "save the collected files in DIR"},
 	{CLIENT_JSON, "json", FLAG, .help = "print JSON, one object per line"},

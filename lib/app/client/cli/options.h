@@ -40,6 +40,7 @@
 #define CLIENT_FORCE		  (UINT64_C(1) << 26)
 #define CLIENT_UPDATE		  (UINT64_C(1) << 27)
 #define CLIENT_WATCH		  (UINT64_C(1) << 36)
+#define CLIENT_SAVE		  (UINT64_C(1) << 38)
 #define CLIENT_CALL		  (UINT64_C(1) << 40)
 
 /** The command line. The words are borrowed from main(). */

@@ -13,7 +13,9 @@
 #include "app/client/commands/health.h"
 #include "app/client/output/deployment.h"
 #include "app/client/output/description.h"
+#include "app/client/output/saved_sources.h"
 #include "app/client/output/table.h"
+#include "app/client/output/task.h"
 #include "base/cleanup.h"
 
 int client_undeploy(const struct client *c, const struct client_line *line)
@@ -69,7 +71,8 @@ static void print_description(const struct client *c, json_t *function)
 		json_object_get(json_object_get(about, "applications"), "defaults"));
 }
 
-static int list_versions(const struct client *c, const char *name)
+/* @save_dir is the directory for the starter files, or NULL. */
+static int describe(const struct client *c, const char *name, const char *save_dir)
 {
 	jsl_autofree char *path = client_path("/functions/", name, "");
 	struct client_table table = function_table;
@@ -80,6 +83,8 @@ static int list_versions(const struct client *c, const char *name)
 	function = client_get(c, path, name, "versions");
 	if (function == NULL)
 		return CLIENT_EXIT_CLUSTER;
+	if (save_dir != NULL)
+		return client_save_starter(save_dir, function);
 	if (c->json) {
 		client_print_json(c, function);
 		return client_flush();
@@ -88,6 +93,7 @@ static int list_versions(const struct client *c, const char *name)
 		return CLIENT_EXIT_CLUSTER;
 	print_description(c, function);
 	print_counts(json_object_get(function, "counts"));
+	client_task_print(c, function);
 	client_health_warn(function);
 	client_print_deleted_owner(function);
 	return 0;
@@ -95,13 +101,17 @@ static int list_versions(const struct client *c, const char *name)
 
 int client_functions(const struct client *c, const struct client_line *line)
 {
+	const char *save_dir = client_string(line->options, "save", NULL);
 	struct client_table table = function_table;
 	json_auto_t *answer = NULL;
 	const json_t *functions;
 	int code;
 
+	if (save_dir != NULL && (line->n_words != 2 || *save_dir == '\0' || c->json))
+		return client_usage("--save takes a task and a directory, without "
+				    "--json: functions sum --save .");
 	if (line->n_words == 2)
-		return list_versions(c, line->words[1]);
+		return describe(c, line->words[1], save_dir);
 	answer = client_get(c, "/functions", "functions", "functions");
 	if (answer == NULL)
 		return CLIENT_EXIT_CLUSTER;

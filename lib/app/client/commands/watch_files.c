@@ -89,6 +89,8 @@ static void add_line(struct client_snapshot *s, const struct client_line *line)
 	add_list(s->files, project.sources);
 	add_list(s->files, project.support);
 	add_list(s->files, project.checker);
+	add_list(s->files, project.starter);
+	add_path(s->files, client_string(line->options, "statement", ""));
 	add_list(s->files, project.files);
 	add_list(s->files, project.jars);
 	add_list(s->files, client_option(line, "env-file"));

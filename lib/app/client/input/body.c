@@ -194,6 +194,8 @@ int client_body_init(struct client_body *b, const struct client_line *line, size
 	if (r == 0)
 		r = add_sources(b, "checker", b->project.checker);
 	if (r == 0)
+		r = add_sources(b, "starter", b->project.starter);
+	if (r == 0)
 		r = add_jars(b, line);
 	if (r == 0)
 		r = client_body_add_files(b, b->json, b->project.files);

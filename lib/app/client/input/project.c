@@ -385,6 +385,18 @@ static int add_grading(struct client_project *p, const struct client_line *line)
 	return r;
 }
 
+static int add_starter(struct client_project *p, const struct client_line *line)
+{
+	json_auto_t *left_out = json_array();
+	int r = add_option((struct search){.sources = p->starter, .files = left_out},
+			   line, "starter");
+
+	if (json_array_size(left_out) > 0)
+		client_complain("--starter: students submit only Java sources, so the "
+				"resources are left out");
+	return r;
+}
+
 /* As with cp -r, a directory keeps its name, unless the path ends with ".". */
 static int add_file(json_t *files, const char *path)
 {
@@ -438,6 +450,7 @@ int client_project_init(struct client_project *p, const struct client_line *line
 	*p = (struct client_project){.sources = json_array(),
 				     .support = json_array(),
 				     .checker = json_array(),
+				     .starter = json_array(),
 				     .files = json_array(),
 				     .jars = json_array()};
 	for (size_t i = first; r == 0 && i < line->n_words; i++)
@@ -449,6 +462,8 @@ int client_project_init(struct client_project *p, const struct client_line *line
 		r = add_jar(p, json_string_value(json_array_get(jars, i)));
 	if (r == 0)
 		r = add_grading(p, line);
+	if (r == 0)
+		r = add_starter(p, line);
 	if (r == 0)
 		r = check_number(json_array_size(p->sources), "sources",
 				 "name only what it needs, or build a jar");
@@ -467,6 +482,7 @@ void client_project_deinit(struct client_project *p)
 	json_decref(p->sources);
 	json_decref(p->support);
 	json_decref(p->checker);
+	json_decref(p->starter);
 	json_decref(p->files);
 	json_decref(p->jars);
 }

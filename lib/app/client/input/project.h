@@ -14,7 +14,7 @@
  * "real" is the path without links, if there is one. "found" marks a directory's file.
  */
 struct client_project {
-	json_t *sources, *support, *checker, *files;
+	json_t *sources, *support, *checker, *starter, *files;
 	json_t *jars;	    /* without sources, the first of the words is the program */
 	bool has_archive;   /* there is such a one; it may be a directory */
 	bool has_directory; /* of sources */

@@ -64,7 +64,8 @@ static void print_change(const struct client_field *field, const json_t *from,
 /* Removing a shared setting from the file does not, for example, end public access. */
 static void print_if_kept(const struct client_field *field, const json_t *value)
 {
-	jsl_autofree char *text = text_of(value);
+	jsl_autofree char *text =
+		client_field_has_paths(field) ? client_format("stored") : text_of(value);
 	json_auto_t *usual = field->words != NULL ? json_string(field->words[0]) : NULL;
 
 	/* The cluster sets "private" by itself for many functions. */

@@ -13,6 +13,7 @@
 #include "app/client/cli/settings.h"
 #include "app/client/output/deployment.h"
 #include "app/client/output/result.h"
+#include "app/client/output/task.h"
 #include "base/cleanup.h"
 
 /* @host may be followed by "=ALIAS". It shares the scheme and the port of the gateway. */
@@ -94,12 +95,11 @@ static void print_urls(const struct client *c, const json_t *request,
 }
 
 /* Says whether students can read the cases. A gateway of 0.2 does not tell. */
-static void print_use_of_cases(const json_t *request, const json_t *function)
+static void print_use_of_cases(const struct client *c, const json_t *request,
+			       const json_t *function)
 {
 	if (json_is_true(json_object_get(function, "task")))
-		client_complain(
-			"students submit with: jsl-client test --function %s FILE",
-			client_string(function, "name", ""));
+		client_task_print_deployed(c, function);
 	else if (json_object_get(request, "cases") != NULL &&
 		 json_is_false(json_object_get(function, "private")) &&
 		 strcmp(client_string(function, "access", ""), "owner") != 0)
@@ -157,7 +157,7 @@ int client_deployment_print(const struct client *c, const json_t *request,
 	if (client_flush() != 0)
 		return CLIENT_EXIT_CLUSTER;
 	print_urls(c, request, function);
-	print_use_of_cases(request, function);
+	print_use_of_cases(c, request, function);
 	client_print_deleted_owner(function);
 	return 0;
 }

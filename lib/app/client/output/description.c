@@ -27,7 +27,7 @@ static bool is_setting(const char *field)
 		"name",	    "version",	       "versions", "created",
 		"key",	    "key_deleted",     "kind",	   "path",
 		"host",	    "counts",	       "problems", "request",
-		"limits"};
+		"limits",   "statement",       "deadline", "closed"};
 
 	for (size_t i = 0; i < JSL_COUNT(others); i++)
 		if (strcmp(field, others[i]) == 0)
