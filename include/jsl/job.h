@@ -322,6 +322,11 @@ struct jsl_spec {
 	/** Destinations that need no network. Workers of 0.3 refuse them. */
 	const struct jsl_spec_service *services;
 	size_t n_services; /**< At most JSL_SPEC_SERVICES_MAX. */
+	/**
+	 * Not 0, with junit: run only the tests that are samples; see jsl_test.sample.
+	 * The job is ok even if there are no samples. Workers of 0.3 refuse this field.
+	 */
+	uint64_t only_samples;
 };
 
 /** The ways in which a job can end. */

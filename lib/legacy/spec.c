@@ -23,7 +23,8 @@ static bool needs_0_4(const Jsl__Pb__Spec *pb)
 {
 	return pb->n_jvm_options > 0 || pb->native || pb->port != 0 ||
 	       pb->main_jar[0] != '\0' || pb->n_class_path > 0 || pb->archive_mb != 0 ||
-	       pb->health_path[0] != '\0' || pb->shutdown_ms != 0 || pb->n_services > 0;
+	       pb->health_path[0] != '\0' || pb->shutdown_ms != 0 || pb->n_services > 0 ||
+	       pb->only_samples;
 }
 
 void jsl_legacy_guard_spec(Jsl__Pb__Spec *pb)

@@ -208,6 +208,7 @@ static void grading_fill(Jsl__Pb__Spec *pb, struct grading *room,
 	pb->support = list_fill(room->support, spec->support, spec->n_support);
 	pb->n_support = spec->n_support;
 	pb->junit = spec->junit != 0;
+	pb->only_samples = spec->only_samples != 0;
 	pb->checker = list_fill(room->checker, spec->checker, spec->n_checker);
 	pb->n_checker = spec->n_checker;
 	pb->expected = bytes_fill(spec->expected);
@@ -411,6 +412,7 @@ static void grading_read(Jsl__Pb__Spec *pb, struct jsl_spec *spec)
 	spec->support = list_take(pb->support, pb->n_support);
 	spec->n_support = pb->n_support;
 	spec->junit = pb->junit;
+	spec->only_samples = pb->only_samples;
 	spec->checker = list_take(pb->checker, pb->n_checker);
 	spec->n_checker = pb->n_checker;
 	spec->expected = bytes_read(pb->expected);

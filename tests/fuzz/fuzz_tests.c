@@ -42,7 +42,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		jsl_runner__tests_take(
 			&t, (struct jsl_runner__reader){data + at, data + at + len});
 	}
-	MUST(jsl_runner__tests_judge(&t, &res) == 0);
+	MUST(jsl_runner__tests_judge(&t, false, &res) == 0);
 	check(&res.value);
 	jsl_runner__tests_deinit(&t);
 	jsl_runner__result_deinit(&res);

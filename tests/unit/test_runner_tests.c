@@ -51,7 +51,7 @@ static void report(uint32_t id, enum jsl_test_outcome outcome, const char *name,
 static const struct jsl_result *judge(enum jsl_status status, const char *message)
 {
 	ck_assert_int_eq(jsl_runner__result_set(&res, status, "%s", message), 0);
-	ck_assert_int_eq(jsl_runner__tests_judge(&table, &res), 0);
+	ck_assert_int_eq(jsl_runner__tests_judge(&table, false, &res), 0);
 	return &res.value;
 }
 

@@ -9,7 +9,7 @@ TABLE_GROUPS = {"limits": "LIMITS", "key": "QUOTA"}
 SCOPE_GROUPS = {"run": "PROGRAM", "job": "GRADING"}
 KINDS = {"integer": "WHOLE", "real": "REAL", "list": "TEXTS"}
 VALUES = {"integer": "N", "real": "X", "boolean": ""}
-NOT_SETTINGS = {"source", "sources", "archive", "function", "limits", "force"}
+NOT_SETTINGS = {"source", "sources", "archive", "function", "limits", "force", "try"}
 
 
 def options(fields: list[Field]) -> list[tuple[Field, Option]]:

@@ -10,7 +10,7 @@ from for_openapi import Json, value_schema
 from table import Field, Tables
 
 # A project is shared with others, so it holds no secrets and makes no one-time decisions.
-EXCLUDED = {"env", "owner", "force", "function"}
+EXCLUDED = {"env", "owner", "force", "function", "try"}
 TYPES = {"integer": "INTEGER", "real": "REAL", "boolean": "BOOLEAN", "word": "WORD", "text": "TEXT",
          "schedule": "TEXT_OR_NULL", "time": "TEXT_OR_NULL", "bytes": "PATH", "list": "TEXTS",
          "object": "OBJECT"}

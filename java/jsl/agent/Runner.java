@@ -70,6 +70,7 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 	private Integer port; /* that a server should get; null: it is no server */
 	private boolean triesStart;
 	private boolean runsTests;
+	private boolean onlySamples;
 	private boolean onlyChecks; /* an archive or a checker; nothing is started */
 	private boolean findsHandler;
 	private byte[] headers = new byte[0];
@@ -203,6 +204,7 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 			break;
 		case Frame.JUNIT:
 			runsTests = true;
+			onlySamples = value.length > 0;
 			break;
 		case Frame.HEADERS:
 			headers = value;
@@ -333,7 +335,7 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 	private void runTests() throws IOException {
 		TestRun tests = new TestRun(
 			new ProgramGroup(Thread.currentThread().getThreadGroup().getParent(), this), out, types,
-			args);
+			args, onlySamples);
 
 		loader.setDefaultAssertionStatus(true);
 		report(Frame.ENTERED, Frame.ENTRY, Entry.RUN_VOID);

@@ -98,7 +98,7 @@ struct jsl_runner_job {
 	bool is_server, try_start;
 	char *health_path; /* NULL: none */
 	uint32_t start_ms; /* of an instance or try_start; otherwise 0 */
-	bool junit;
+	bool junit, only_samples;
 	struct jsl_runner__tests tests;
 	struct jsl_runner__files files;
 	struct jsl_runner__sockets sockets;

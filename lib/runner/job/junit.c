@@ -12,12 +12,14 @@
 #include "runner/job/job.h"
 #include "runner/job/junit.h"
 
-int jsl_runner__junit_begin(struct jsl_runner_job *job)
+int jsl_runner__junit_begin(struct jsl_runner_job *job, bool only_samples)
 {
 	struct jsl_runner__jdk *jdk = jsl_runner__jdks_of(job->host, job->jdk);
-	int err = jsl_runner__frame_put_text(job->program, JSL_TAG_JUNIT, "");
+	int err = jsl_runner__frame_put_text(job->program, JSL_TAG_JUNIT,
+					     only_samples ? "samples" : "");
 
 	job->junit = true;
+	job->only_samples = only_samples;
 	/* A warm compiler may lack a new jar. */
 	jsl_runner__pool_refresh_jdk(job->jobs->pool, jdk);
 	if (!jsl_runner__junit_is_used(jdk))

@@ -8,10 +8,12 @@
  * a jar that is missing, so the packages may be installed while the runner lives.
  */
 
+#include <stdbool.h>
+
 struct jsl_runner_job;
 
 /** Make @job one with junit, before its classes get their key. Returns 0 or -ENOMEM. */
-int jsl_runner__junit_begin(struct jsl_runner_job *job);
+int jsl_runner__junit_begin(struct jsl_runner_job *job, bool only_samples);
 
 /** If JUnit's absence has failed the compilation, add the remedy. Returns 0 or -ENOMEM.
  */

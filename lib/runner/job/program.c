@@ -154,7 +154,7 @@ static void on_vm_exit(void *arg)
 	if (rc == 0)
 		rc = jsl_runner__result_printed(res, &job->output);
 	if (rc == 0 && job->junit)
-		rc = jsl_runner__tests_judge(&job->tests, res);
+		rc = jsl_runner__tests_judge(&job->tests, job->only_samples, res);
 	jsl_runner__job_vm_ended(job, rc);
 }
 

@@ -473,7 +473,7 @@ int jsl_runner__job_new(struct jsl_runner_job **ret_job, struct jsl_runner__jobs
 		jdk->used = true;
 	err = jsl_runner__layout_apply(job, spec);
 	if (err == 0 && spec->junit != 0)
-		err = jsl_runner__junit_begin(job);
+		err = jsl_runner__junit_begin(job, spec->only_samples != 0);
 	if (err == 0 && job->has_sources)
 		err = jsl_runner__classes_key(
 			&job->key, jdk != NULL ? jdk : &jobs->host->jdk, job->sources);

@@ -195,7 +195,7 @@ enum jsl_runner__tag {
 	JSL_TAG_PROBE_TARGET = 57, /* a path for GET, or "*" for OPTIONS */
 	JSL_TAG_PROBE = 58,	   /* u32: see result/probe.h */
 	JSL_TAG_SUPPORT = 60,	   /* as SOURCE, for a file of jsl_spec.support */
-	JSL_TAG_JUNIT = 63,	   /* empty */
+	JSL_TAG_JUNIT = 63,	   /* empty, or "samples" to run only the samples */
 	JSL_TAG_TEST_CLASS = 64,
 	JSL_TAG_TEST_STATE = 65,  /* u8 enum jsl_test_outcome, u8 sample, u64 µs */
 	JSL_TAG_TEST_TOTALS = 66, /* u32 found, u32 passed, u8 the first failure */

@@ -196,7 +196,8 @@ static int set_score(struct jsl_runner__result *res, enum jsl_status status,
 		r->tests_passed, r->tests_found, cause[0] != '\0' ? ". " : "", cause);
 }
 
-int jsl_runner__tests_judge(struct jsl_runner__tests *t, struct jsl_runner__result *res)
+int jsl_runner__tests_judge(struct jsl_runner__tests *t, bool only_samples,
+			    struct jsl_runner__result *res)
 {
 	struct jsl_result *r = &res->value;
 	bool all_ended;
@@ -207,7 +208,7 @@ int jsl_runner__tests_judge(struct jsl_runner__tests *t, struct jsl_runner__resu
 	all_ended = make_list(t, r);
 	if (r->status != JSL_STATUS_OK)
 		return r->tests_found > 0 ? set_score(res, r->status, r->message) : 0;
-	if (r->tests_found == 0)
+	if (r->tests_found == 0 && !only_samples)
 		return jsl_runner__result_set(res, JSL_STATUS_EXCEPTION,
 					      "No test was found. A test is a method "
 					      "with @Test; if the job has "
@@ -217,7 +218,7 @@ int jsl_runner__tests_judge(struct jsl_runner__tests *t, struct jsl_runner__resu
 	r->assertion_failed = t->failure == JSL_TEST_FAILED;
 	if (is_failure(t->failure))
 		return set_score(res, JSL_STATUS_EXCEPTION, "");
-	if (r->tests_passed == 0)
+	if (r->tests_passed == 0 && !only_samples)
 		return set_score(res, JSL_STATUS_EXCEPTION, "All tests were skipped");
 	return set_score(res, JSL_STATUS_OK,
 			 r->tests_passed < r->tests_found ? "The others were skipped"

@@ -39,9 +39,11 @@ void jsl_runner__tests_take(struct jsl_runner__tests *t,
 
 /**
  * Give the tests to @res, which has the status of the run, and judge them. @t must live
- * as long as the result. Returns 0 or -ENOMEM.
+ * as long as the result. With @only_samples, a run in which no test has passed can be
+ * ok. Returns 0 or -ENOMEM.
  */
-int jsl_runner__tests_judge(struct jsl_runner__tests *t, struct jsl_runner__result *res);
+int jsl_runner__tests_judge(struct jsl_runner__tests *t, bool only_samples,
+			    struct jsl_runner__result *res);
 
 /** Forget all tests. */
 void jsl_runner__tests_deinit(struct jsl_runner__tests *t);

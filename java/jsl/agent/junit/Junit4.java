@@ -11,6 +11,8 @@ import org.junit.experimental.categories.Category;
 import org.junit.runner.Description;
 import org.junit.runner.Request;
 import org.junit.runner.Runner;
+import org.junit.runner.manipulation.Filter;
+import org.junit.runner.manipulation.NoTestsRemainException;
 import org.junit.runner.notification.Failure;
 import org.junit.runner.notification.RunListener;
 import org.junit.runner.notification.RunNotifier;
@@ -24,8 +26,59 @@ final class Junit4 extends RunListener {
 	/** The tests that run, each with its first failure or null. */
 	private final Map<Description, Throwable> running = new HashMap<>();
 
+	/** Accepts the samples of a runner, and the groups that contain them. */
+	private static final class Samples extends Filter {
+		private final Set<Description> accepted = new HashSet<>();
+
+		/**
+		 * Removes the hidden tests from @runner. Returns false if it has no samples, or if it
+		 * ignores filters and would still run a hidden test.
+		 */
+		static boolean select(Runner runner) {
+			Samples samples = new Samples();
+
+			samples.collect(runner.getDescription(), false);
+			try {
+				samples.apply(runner);
+			} catch (NoTestsRemainException e) {
+				return false;
+			}
+			return samples.acceptsAll(runner.getDescription());
+		}
+
+		/** Returns true if @description is a sample or contains a sample. */
+		private boolean collect(Description description, boolean inSample) {
+			boolean sample = inSample || isSample(description.getAnnotation(Category.class)) ||
+				isSampleClass(load(description.getClassName()));
+			boolean found = sample;
+
+			for (Description child : description.getChildren())
+				found |= collect(child, sample);
+			if (found)
+				accepted.add(description);
+			return found;
+		}
+
+		private boolean acceptsAll(Description description) {
+			for (Description child : description.getChildren())
+				if (!acceptsAll(child))
+					return false;
+			return shouldRun(description);
+		}
+
+		@Override
+		public boolean shouldRun(Description description) {
+			return accepted.contains(description);
+		}
+
+		@Override
+		public String describe() {
+			return "samples";
+		}
+	}
+
 	/** Add the tests of @classes to @report. A class in a suite runs only there. */
-	Junit4(TestReport report, List<Class<?>> classes) {
+	Junit4(TestReport report, List<Class<?>> classes, boolean onlySamples) {
 		List<Runner> all = new ArrayList<>();
 		Set<String> inSuites = new HashSet<>();
 
@@ -38,6 +91,8 @@ final class Junit4 extends RunListener {
 		}
 		for (int i = 0; i < all.size(); i++) {
 			if (inSuites.contains(classes.get(i).getName()))
+				continue;
+			if (onlySamples && !Samples.select(all.get(i)))
 				continue;
 			runners.add(all.get(i));
 			add(report.root, all.get(i).getDescription());
@@ -75,8 +130,7 @@ final class Junit4 extends RunListener {
 
 		if (description.isTest() && name.equals(parent.className))
 			return parent;
-		return report.addClass(parent, name,
-			type != null && isSample(type.getAnnotation(Category.class)));
+		return report.addClass(parent, name, isSampleClass(type));
 	}
 
 	/** Returns null if @name is no class. JUnit's own method would initialize the class. */
@@ -86,6 +140,10 @@ final class Junit4 extends RunListener {
 		} catch (ClassNotFoundException e) {
 			return null;
 		}
+	}
+
+	private static boolean isSampleClass(Class<?> type) {
+		return type != null && isSample(type.getAnnotation(Category.class));
 	}
 
 	private static boolean isSample(Category category) {

@@ -12,6 +12,7 @@ import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.EngineFilter;
 import org.junit.platform.launcher.Launcher;
+import org.junit.platform.launcher.TagFilter;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
@@ -23,17 +24,21 @@ import org.junit.platform.launcher.core.LauncherFactory;
  * class uses.
  */
 final class Junit5 implements TestExecutionListener {
+	private static final String SAMPLE_TAG = "sample";
+
 	private final TestReport report;
 	private final Launcher launcher = LauncherFactory.create();
 	private final TestPlan plan;
 	private final Map<String, TestReport.Node> nodes = new ConcurrentHashMap<>();
 
 	/** Add the tests of @classes to @report. Those of JUnit 4 belong to the class Junit4. */
-	Junit5(TestReport report, List<Class<?>> classes) {
+	Junit5(TestReport report, List<Class<?>> classes, boolean onlySamples) {
 		LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
 			.filters(EngineFilter.excludeEngines("junit-vintage"));
 
 		this.report = report;
+		if (onlySamples)
+			request.filters(TagFilter.includeTags(SAMPLE_TAG));
 		for (Class<?> type : classes)
 			request.selectors(DiscoverySelectors.selectClass(type));
 		plan = launcher.discover(request.build());
@@ -67,7 +72,7 @@ final class Junit5 implements TestExecutionListener {
 
 	private static boolean isSample(TestIdentifier test) {
 		for (TestTag tag : test.getTags())
-			if (tag.getName().equals("sample"))
+			if (tag.getName().equals(SAMPLE_TAG))
 				return true;
 		return false;
 	}

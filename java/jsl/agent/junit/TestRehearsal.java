@@ -41,7 +41,7 @@ public final class TestRehearsal {
 		TestRun run;
 
 		types.add(Types.encode(Tests.class.getName(), true, false));
-		run = new TestRun(null, OutputStream.nullOutputStream(), types, List.of());
+		run = new TestRun(null, OutputStream.nullOutputStream(), types, List.of(), false);
 		run.start();
 		Launch.await(run);
 	}

@@ -18,14 +18,17 @@ public final class TestRun extends Thread {
 	private final TestReport report;
 	private final TestClasses classes;
 	private final List<String> wanted;
+	private final boolean onlySamples;
 	private Throwable thrown;
 
 	/** @param wanted the names of the classes to run; empty: all */
-	public TestRun(ThreadGroup group, OutputStream out, Types types, List<String> wanted) {
+	public TestRun(ThreadGroup group, OutputStream out, Types types, List<String> wanted,
+			boolean onlySamples) {
 		super(group, "main");
 		report = new TestReport(out, types);
 		classes = new TestClasses(types);
 		this.wanted = wanted;
+		this.onlySamples = onlySamples;
 	}
 
 	@Override
@@ -46,9 +49,10 @@ public final class TestRun extends Thread {
 	}
 
 	private void runTests() {
-		Junit5 five =
-			classes.forPlatform.isEmpty() ? null : new Junit5(report, classes.forPlatform);
-		Junit4 four = classes.forJunit4.isEmpty() ? null : new Junit4(report, classes.forJunit4);
+		Junit5 five = classes.forPlatform.isEmpty() ? null :
+			new Junit5(report, classes.forPlatform, onlySamples);
+		Junit4 four = classes.forJunit4.isEmpty() ? null :
+			new Junit4(report, classes.forJunit4, onlySamples);
 
 		report.announce();
 		if (five != null)

@@ -117,7 +117,7 @@ public final class Frame {
 	static final int PROBE_TARGET = 57; /* a path for GET, or "*" for OPTIONS */
 	public static final int PROBE = 58; /* u32: a result of Probe */
 	public static final int SUPPORT = 60; /* as SOURCE, for a file of the support */
-	public static final int JUNIT = 63; /* empty: run the tests */
+	public static final int JUNIT = 63; /* empty: run the tests; "samples": only the samples */
 	public static final int TEST_CLASS = 64;
 	public static final int TEST_STATE = 65; /* u8 outcome, u8 sample, u64 microseconds */
 	public static final int TEST_TOTALS = 66; /* u32 found, u32 passed, u8 the first failure */

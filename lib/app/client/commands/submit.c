@@ -52,7 +52,8 @@ static bool is_judged(const json_t *job)
 {
 	return json_array_size(json_object_get(job, "cases")) > 0 ||
 	       json_is_true(json_object_get(job, "junit")) ||
-	       json_is_true(json_object_get(job, "task"));
+	       json_is_true(json_object_get(job, "task")) ||
+	       json_is_true(json_object_get(job, "try"));
 }
 
 /* A user who has left out the source by mistake must not take the result for their own.

@@ -276,16 +276,20 @@ static int on_end(struct show *s, const json_t *job)
 	const json_t *cases = json_object_get(job, "cases");
 	int code = client_result_code(job);
 	bool program_chose = client_result_status(job) == JSL_STATUS_NONZERO_EXIT;
+	bool passed_try = code == 0 && json_is_true(json_object_get(job, "try"));
 
 	client_report_take(s->c->report, job);
 	on_job(s, job);
-	if (json_array_size(cases) == 0 ||
+	if ((json_array_size(cases) == 0 && !passed_try) ||
 	    (code == CLIENT_EXIT_COMPILE && !program_chose))
 		return client_result_print(s->c, job, s->project, s->out.printed,
 					   s->err.printed);
 	if (end_cases(s, job, cases) != 0 ||
 	    (code == CLIENT_EXIT_CLUSTER && !program_chose))
 		return CLIENT_EXIT_CLUSTER;
+	if (passed_try && !s->c->json)
+		client_complain(
+			"this try does not count; to submit the solution, omit --try");
 	return code == 0 ? 0 : EXIT_FAILURE;
 }
 

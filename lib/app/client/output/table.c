@@ -98,7 +98,9 @@ static char *remarks(const json_t *job)
 		json_is_true(json_object_get(job, "stored_solution"))
 			? " (stored solution)"
 			: "",
-		json_is_true(json_object_get(job, "own_cases")) ? " (own cases)" : "");
+		json_is_true(json_object_get(job, "try"))	  ? " (try)"
+		: json_is_true(json_object_get(job, "own_cases")) ? " (own cases)"
+								  : "");
 
 	return *all != '\0' ? client_format("%s", all + 1) : NULL;
 }

@@ -506,7 +506,8 @@ static bool add_reset(struct jsl_reader *r, const char *member)
 
 static bool has_default(const struct jsl_field *f)
 {
-	static const char *const without[] = {"sources", "function", "owner", "force"};
+	static const char *const without[] = {"sources", "function", "owner", "force",
+					      "try"};
 
 	for (size_t i = 0; i < JSL_COUNT(without); i++)
 		if (strcmp(role(f), without[i]) == 0)

@@ -171,6 +171,7 @@ static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
 			     : json_null());
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	set_if(&o, "task", job->has_teacher);
+	set_if(&o, "try", job->is_try);
 	set_if(&o, "stored_solution", job->stored_solution);
 	set_if(&o, "own_cases", job->own_cases);
 	jsl_json_set(&o, "priority", json_integer(job->priority));

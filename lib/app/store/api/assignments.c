@@ -25,7 +25,7 @@ static void check_solution(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (field != NULL && JSL_RULE(S32_FIELDS))
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "%s: %s is a private task; a job for it may have only "
-				  "source or sources, and label",
+				  "source or sources, label and try",
 				  field, own->function);
 	else if (!jsl_assignment_has_solution(own) && JSL_RULE(S32_SOLUTION))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
@@ -72,7 +72,7 @@ bool jsl_store__check_deadline(struct jsl_store *s, struct jsl_store_waiter *w,
 	char text[JSL_TIMESTAMP_MAX];
 	uint64_t deadline_ms;
 
-	if (!job->has_teacher ||
+	if (!jsl_assignment_is_attempt(job) ||
 	    !jsl_assignment_is_closed(&s->state, job->function, job->created))
 		return true;
 	deadline_ms = jsl_state_settings(&s->state, job->function)->deadline;

@@ -90,7 +90,7 @@ static void describe(const struct jsl_store *s, const struct jsl_store_waiter *w
 	if (request->delay_ms > 0)
 		job->ready_at += (uint64_t)request->delay_ms + 1;
 	job->keep_ms = request->has_keep_ms ? request->keep_ms : s->opts.keep_ms;
-	job->with_cases = request->cases != NULL;
+	job->with_cases = jsl_plan_count_cases(&d->plan) > 0;
 	if (request->junit)
 		JSL_STORE_SET(job, junit, true);
 	if (w->scheduled != 0)
@@ -110,8 +110,7 @@ static void describe(const struct jsl_store *s, const struct jsl_store_waiter *w
 static struct draft_run *add_runs(const struct jsl_store *s,
 				  const struct jsl_store_waiter *w, struct draft *d)
 {
-	const Store__Cases *cases = d->plan.request.cases;
-	size_t n = cases != NULL ? cases->n_of : 1;
+	size_t n = jsl_max(jsl_plan_count_cases(&d->plan), 1);
 	struct draft_run *runs = calloc(n, sizeof(*runs));
 
 	d->limits = limits_of(s, w, d, NULL);
@@ -148,7 +147,8 @@ static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft
 		.id = jsl_key_bytes(d->job.id.data)};
 	Store__Command c = STORE__COMMAND__INIT;
 
-	if (d->job.has_teacher && !jsl_store__admit_row(s, w, &d->job, &context))
+	if (jsl_assignment_is_attempt(&d->job) &&
+	    !jsl_store__admit_row(s, w, &d->job, &context))
 		return;
 	if (!jsl_store__admit(s, w, &context))
 		return;
@@ -210,7 +210,7 @@ static enum jsl_plan_mode mode_of(const struct jsl_store *s,
 	if (w->rpc->compile_only)
 		return may_hide_handler(s, d) ? JSL_PLAN_FIND_HANDLER
 					      : JSL_PLAN_COMPILE_ONLY;
-	return d->function != NULL ? JSL_PLAN_CUT_ERRORS : JSL_PLAN_LIMIT_ERRORS;
+	return d->function != NULL ? jsl_plan_job_mode(&d->plan) : JSL_PLAN_LIMIT_ERRORS;
 }
 
 /* W10: refuses @w if there are workers, and none of them can run @d. */
@@ -230,6 +230,10 @@ static bool has_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 	else if ((needs & JSL_FEATURE_SERVICES) != 0)
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "services need a worker of 0.4; upgrade the peers");
+	else if ((needs & JSL_FEATURE_SAMPLES) != 0)
+		jsl_store__refuse(
+			s, w, STORE__CODE__UPGRADING,
+			"try with JUnit needs a worker of 0.4; upgrade the peers");
 	else if ((needs & JSL_FEATURE_FILES) != 0)
 		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
 				  "stored files need a worker of 0.3; upgrade the peers");
@@ -409,7 +413,8 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 	d->mode = mode_of(s, w, d);
 	describe(s, w, d);
 	/* The files of a private function are not for other clients (S25). */
-	if (!is_call && jsl_plan_collects(request) && !d->job.answer_only)
+	if (!is_call && jsl_plan_collects(request) && !d->job.answer_only &&
+	    !jsl_plan_has_nothing_to_try(&d->plan))
 		JSL_STORE_SET(&d->job, collects, true);
 	jsl_plan_collect(&d->plan, &d->job);
 	if ((!admitted && !jsl_store__check_deadline(s, w, &d->job)) ||

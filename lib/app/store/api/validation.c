@@ -221,6 +221,29 @@ static bool check_checker(struct jsl_store *s, struct jsl_store_waiter *w,
 	return !w->replied;
 }
 
+/* S32: refuses @w if @own asks for a try, and is not a job for the tests of @v. */
+static bool check_try(struct jsl_store *s, struct jsl_store_waiter *w,
+		      const Store__Request *own, const struct jsl_state_version *v)
+{
+	if (!own->is_try)
+		return true;
+	if (w->rpc->kind != JSL_STORE_RPC(SUBMIT) || v == NULL)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "try: only a job that names a task as its function can "
+				  "run the samples");
+	else if (!jsl_plan_has_tests(v->request))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "try: the function %s has no test cases or tests, so "
+				  "it has no samples",
+				  own->function);
+	else if (own->cases != NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__BAD_REQUEST,
+			"try: this runs the samples of %s, so omit your own test cases",
+			own->function);
+	return !w->replied;
+}
+
 /* Fills @ret_plan with @own and its function. Returns false if @w is refused. */
 static bool complete(struct jsl_store *s, struct jsl_store_waiter *w,
 		     const Store__Request *own, struct jsl_plan *ret_plan,
@@ -260,7 +283,7 @@ bool jsl_store__plan(struct jsl_store *s, struct jsl_store_waiter *w,
 	    !jsl_store__has_files(s, w, own) || !check_retries(s, w, ret_plan) ||
 	    !check_support(s, w, ret_plan) || !check_loopback(s, w, ret_plan) ||
 	    !check_junit(s, w, ret_plan) || !check_checker(s, w, own, ret_plan) ||
-	    !check_grading(s, w, ret_plan))
+	    !check_grading(s, w, ret_plan) || !check_try(s, w, own, v))
 		return false;
 	if (ret_plan->request.server &&
 	    !jsl_store__require_hosting(

@@ -8,7 +8,7 @@ static bool is_logged(const Store__Job *job, const Store__Request *own,
 		      const struct jsl_state_version *v)
 {
 	/* S32: grading prints the work of students, and hidden cases. */
-	if (job->has_teacher || job->with_cases || job->junit)
+	if (job->has_teacher || job->with_cases || job->junit || job->is_try)
 		return false;
 	if (jsl_plan_has_code(own) || own->main != NULL)
 		return false;

@@ -5,6 +5,7 @@
 #include "app/store/leader/redaction.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/results.h"
+#include "app/store/state/assignment.h"
 
 #define REPORTS_WINDOW (4 * JSL_STORE_WINDOW)
 
@@ -25,6 +26,8 @@ static Store__JobView *summarize(const struct jsl_store *s, struct view *v,
 		.view = STORE__JOB_VIEW__INIT, .job = *job, .whole = *job->runs[0]};
 	v->job.n_runs = 0;
 	v->job.has_idempotency = v->job.has_summary = false;
+	/* S32: gateways show it as `task`, which promises that all tests have counted. */
+	v->job.has_teacher = jsl_assignment_is_attempt(job);
 	v->whole.name = NULL;
 	v->whole.status = job->status;
 	v->whole.has_result = job->has_summary;

@@ -15,25 +15,29 @@
 
 /* ---- the job ---- */
 
-#define JOB_FIELDS(X)  \
-	X(id)          \
-	X(number)      \
-	X(end_seq)     \
-	X(owner)       \
-	X(status)      \
-	X(label)       \
-	X(function)    \
-	X(version)     \
-	X(priority)    \
-	X(created)     \
-	X(started)     \
-	X(ended)       \
-	X(keep_ms)     \
-	X(limits)      \
-	X(with_cases)  \
-	X(has_junit)   \
-	X(junit)       \
-	X(has_teacher) \
+#define JOB_FIELDS(X)    \
+	X(id)            \
+	X(number)        \
+	X(end_seq)       \
+	X(owner)         \
+	X(status)        \
+	X(label)         \
+	X(function)      \
+	X(version)       \
+	X(priority)      \
+	X(created)       \
+	X(started)       \
+	X(ended)         \
+	X(keep_ms)       \
+	X(limits)        \
+	X(with_cases)    \
+	X(has_junit)     \
+	X(junit)         \
+	X(has_is_try)    \
+	X(is_try)        \
+	X(has_own_cases) \
+	X(own_cases)     \
+	X(has_teacher)   \
 	X(teacher)
 #define COPY_FIELD(field) shown.field = job->field;
 
@@ -132,6 +136,8 @@ static int encode_result(struct jsl_blob **ret_blob, const Store__Job *job,
 	} else if (!job->with_cases && (job->status == JSL_STATUS_CANCELLED ||
 					job->status == JSL_STATUS_EXPIRED)) {
 		shown = jsl_results_from_status(job->status);
+	} else if (jsl_results_tried_nothing(job, r)) {
+		shown.message = JSL_RESULTS_NO_SAMPLES;
 	} else if (job->junit) {
 		show_tests(&shown, r, tests);
 	} else if (!job->with_cases) {
@@ -172,7 +178,7 @@ int jsl_redact(Store__JobView *view, const Store__Job *job, struct jsl_blob **re
 {
 	uint32_t n_ended = jsl_redaction_count_ended(job);
 
-	*view->job = redact_job(job);
+	*view->job = redact_job(view->job);
 	for (size_t i = 0; i < view->n_cases; i++)
 		*view->cases[i] =
 			redact_case(view->cases[i], job, view->cases[i]->index < n_ended);

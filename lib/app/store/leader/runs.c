@@ -399,6 +399,8 @@ static void append_end(struct jsl_store *s, const struct jsl_store_run *run,
 		result.message = message;
 		status = JSL_STORE_WRONG_ANSWER;
 	}
+	if (jsl_results_tried_nothing(t->job, &result))
+		result.message = JSL_RESULTS_NO_SAMPLES;
 	status = jsl_results_judge(status, &result, judged);
 	if (jsl_retries_wanted(t->job, status, &result)) {
 		append_retry(s, run, status, &result);
@@ -456,14 +458,15 @@ static void submit(struct jsl_store *s, struct jsl_store_run *run, bool may_have
 
 	if (payload == NULL && plan_of(s, t, &plan)) {
 		const Store__Case *c = jsl_plan_case(&plan, run->index);
+		enum jsl_plan_mode mode = jsl_plan_job_mode(&plan);
 
 		if (jsl_grant_missing(&plan, t->stored->function) != NULL) {
 			end_without_profile(s, run);
 			return;
 		}
-		(void)jsl_plan_payload(&plan, c, limits, JSL_PLAN_CUT_ERRORS, &payload);
+		(void)jsl_plan_payload(&plan, c, limits, mode, &payload);
 		t->extra_ms = jsl_plan_extra_ms(&plan, c);
-		t->needs = jsl_plan_needs(&plan, limits, JSL_PLAN_CUT_ERRORS);
+		t->needs = jsl_plan_needs(&plan, limits, mode);
 	}
 	if (payload == NULL) {
 		jsl_store__end_run(s, run, jsl_results_from_status(JSL_STATUS_INTERNAL));

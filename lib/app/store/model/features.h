@@ -34,6 +34,8 @@
 #define JSL_FEATURE_SERVICES UINT64_C(1024)
 /* The worker honours `hibernate`, at least by freezing an idle instance. */
 #define JSL_FEATURE_HIBERNATION UINT64_C(2048)
+/* The worker knows jsl_spec.only_samples. */
+#define JSL_FEATURE_SAMPLES UINT64_C(4096)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 

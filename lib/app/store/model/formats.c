@@ -23,6 +23,15 @@ const char *jsl_formats_release(uint32_t format)
 	return releases[format];
 }
 
+const char *jsl_formats_field_name(const ProtobufCFieldDescriptor *field)
+{
+	if (strcmp(field->name, "input") == 0)
+		return "stdin";
+	if (strcmp(field->name, "input_file") == 0)
+		return "stdin_file";
+	return strcmp(field->name, "is_try") == 0 ? "try" : field->name;
+}
+
 /* The value @index of the @field of @message, whose type is a message. */
 static const ProtobufCMessage *child_of(const ProtobufCMessage *message,
 					const ProtobufCFieldDescriptor *field,
@@ -49,7 +58,8 @@ static void raise_need(struct jsl_formats_need *need, const ProtobufCMessage *me
 		uint32_t format = field->id / NUMBERS_PER_FORMAT;
 
 		if (n > 0 && format > need->format)
-			*need = (struct jsl_formats_need){format, field->name};
+			*need = (struct jsl_formats_need){format,
+							  jsl_formats_field_name(field)};
 		for (size_t k = 0; field->type == PROTOBUF_C_TYPE_MESSAGE && k < n; k++)
 			raise_need(need, child_of(message, field, k));
 	}

@@ -24,6 +24,9 @@ struct jsl_formats_need {
 /** The newest format among the fields that are set in @message, at any depth. */
 struct jsl_formats_need jsl_formats_need(const ProtobufCMessage *message);
 
+/** The name by which clients know @field (static). */
+const char *jsl_formats_field_name(const ProtobufCFieldDescriptor *field);
+
 /** The release that introduced @format, such as "0.4". */
 const char *jsl_formats_release(uint32_t format);
 

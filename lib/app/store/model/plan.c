@@ -7,6 +7,7 @@
 #include "app/store/model/domains.h"
 #include "app/store/model/features.h"
 #include "app/store/model/fields.h"
+#include "app/store/model/formats.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/plan.h"
 #include "app/store/model/references.h"
@@ -76,13 +77,15 @@ static bool has_sound_function_fields(const Store__Request *r)
 bool jsl_plan_is_bounded(const struct jsl_plan *p)
 {
 	const Store__Request *r = &p->request;
-	const Store__Case *c;
 
 	if (!jsl_fields_in_range(r) || (r->cases != NULL && r->cases->n_of == 0))
 		return false;
-	for (size_t i = 0; (c = jsl_plan_case(p, i)) != NULL; i++)
+	for (size_t i = 0; r->cases != NULL && i < r->cases->n_of; i++) {
+		const Store__Case *c = r->cases->of[i];
+
 		if (!is_short(c->name) || !jsl_fields_case_in_range(c))
 			return false;
+	}
 	return jsl_references_are_sound(r) && is_short(r->label) &&
 	       has_sound_function_fields(r);
 }
@@ -98,7 +101,29 @@ const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index)
 {
 	const Store__Cases *cases = p->request.cases;
 
-	return cases != NULL && index < cases->n_of ? cases->of[index] : NULL;
+	if (cases == NULL || index >= cases->n_of)
+		return NULL;
+	if (!p->request.is_try)
+		return cases->of[index];
+	for (size_t i = 0; i < cases->n_of; i++)
+		if (cases->of[i]->sample && index-- == 0)
+			return cases->of[i];
+	return NULL;
+}
+
+size_t jsl_plan_count_cases(const struct jsl_plan *p)
+{
+	const Store__Cases *cases = p->request.cases;
+	size_t n = 0;
+
+	for (size_t i = 0; cases != NULL && i < cases->n_of; i++)
+		n += !p->request.is_try || cases->of[i]->sample;
+	return n;
+}
+
+bool jsl_plan_has_nothing_to_try(const struct jsl_plan *p)
+{
+	return p->request.is_try && !p->request.junit && jsl_plan_case(p, 0) == NULL;
 }
 
 /* ---- the fields of a request ---- */
@@ -197,14 +222,6 @@ bool jsl_plan_is_private(const Store__Request *r)
 	       jsl_plan_has_hidden_code(r) || jsl_plan_application_field(r) != NULL;
 }
 
-/* The name that clients know for the field @d of a request. */
-static const char *name_in_http(const ProtobufCFieldDescriptor *d)
-{
-	if (strcmp(d->name, "input") == 0)
-		return "stdin";
-	return strcmp(d->name, "input_file") == 0 ? "stdin_file" : d->name;
-}
-
 /* The name of the first field that @r has, or NULL. All its fields are optional. */
 static const char *first_field(const Store__Request *r)
 {
@@ -212,7 +229,7 @@ static const char *first_field(const Store__Request *r)
 
 	for (size_t i = 0; i < type->n_fields; i++)
 		if (jsl_store_count_values(&r->base, &type->fields[i]) > 0)
-			return name_in_http(&type->fields[i]);
+			return jsl_formats_field_name(&type->fields[i]);
 	return r->base.n_unknown_fields > 0 ? "a field of a later release" : NULL;
 }
 

@@ -50,8 +50,16 @@ bool jsl_plan_is_bounded(const struct jsl_plan *p);
 /** The limits that @p asks for. Those of the case @c, which may be NULL, come first. */
 Store__Limits jsl_plan_limits(const struct jsl_plan *p, const Store__Case *c);
 
-/** Case @index, or NULL if the plan has no such case. */
+/** Case @index, or NULL if the plan has no such case. A try has only the samples. */
 const Store__Case *jsl_plan_case(const struct jsl_plan *p, size_t index);
+
+size_t jsl_plan_count_cases(const struct jsl_plan *p);
+
+/**
+ * S32: true if @p is a try without samples, which only compiles. For JUnit this is false,
+ * because only the worker can find the samples.
+ */
+bool jsl_plan_has_nothing_to_try(const struct jsl_plan *p);
 
 /* ---- the fields of a request ---- */
 

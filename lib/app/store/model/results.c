@@ -65,6 +65,12 @@ uint32_t jsl_results_judge(uint32_t status, struct jsl_result *r,
 	return status;
 }
 
+bool jsl_results_tried_nothing(const Store__Job *job, const struct jsl_result *r)
+{
+	return job->is_try && !job->with_cases && r->status == JSL_STATUS_OK &&
+	       r->tests_found == 0;
+}
+
 #define COPY_NUMBER(member, key, kind, fact) answer.member = r->member;
 
 /* This copies the permitted members, so that a new member stays with the owner. */

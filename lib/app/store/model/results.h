@@ -35,6 +35,12 @@ struct jsl_blob *jsl_results_encode_status(uint32_t status);
 uint32_t jsl_results_judge(uint32_t status, struct jsl_result *r,
 			   char text[JSL_RESULTS_MESSAGE_MAX]);
 
+#define JSL_RESULTS_NO_SAMPLES \
+	"The solution compiles. The task has no samples, so nothing was run"
+
+/** True if @job is a try, and its result @r only means that the solution compiles. */
+bool jsl_results_tried_nothing(const Store__Job *job, const struct jsl_result *r);
+
 /**
  * Reduces @r to its status, its numbers and its answer (S25). The answer is the returned
  * value, or else the stdout of main() or of a run() that has succeeded.

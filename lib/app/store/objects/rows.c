@@ -15,6 +15,7 @@
 #include "app/store/model/results.h"
 #include "app/store/objects/api_keys.h"
 #include "app/store/objects/rows.h"
+#include "app/store/state/assignment.h"
 #include "base/rule.h"
 #include "base/util.h"
 
@@ -64,7 +65,7 @@ struct jsl_state_row *jsl_rows_of_job(const struct jsl_state *st, const Store__J
 {
 	struct jsl_state_row *row = NULL;
 
-	if (job->has_teacher)
+	if (jsl_assignment_is_attempt(job))
 		row = jsl_rows_find(st, job->function, job->owner);
 	if (row != NULL && job->number < row->meta->first_job && JSL_RULE(S33_OLD_JOB))
 		return NULL;
@@ -168,7 +169,7 @@ int jsl_rows_job_added(struct jsl_state *st, const struct jsl_state_job *stored)
 	struct jsl_state_row *row = jsl_rows_of_job(st, job);
 	Store__Row empty = STORE__ROW__INIT;
 
-	if (!job->has_teacher)
+	if (!jsl_assignment_is_attempt(job))
 		return 0;
 	empty.function = job->function;
 	empty.owner = job->owner;

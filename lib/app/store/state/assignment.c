@@ -71,6 +71,15 @@ void jsl_assignment_mark(Store__Job *job, const struct jsl_state *st,
 		job->has_stored_solution = job->stored_solution = !jsl_plan_has_code(own);
 		job->has_own_cases = job->own_cases = replaces_judging(own, function);
 	}
+	if (own->is_try) {
+		JSL_STORE_SET(job, is_try, true);
+		JSL_STORE_SET(job, own_cases, true);
+	}
+}
+
+bool jsl_assignment_is_attempt(const Store__Job *job)
+{
+	return job->has_teacher && !job->is_try;
 }
 
 bool jsl_assignment_runs_in_turn(const struct jsl_state_job *stored)

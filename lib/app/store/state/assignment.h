@@ -8,7 +8,7 @@
  *
  * S32. A student may only submit sources and a label to the newest version. The job gets
  * the number of the teacher, and is stored whole. The teacher may read it, and the
- * student gets it through redaction.h.
+ * student gets it through redaction.h. A try is a job that runs only the samples.
  */
 
 #include "app/store/model/plan.h"
@@ -34,10 +34,14 @@ bool jsl_assignment_has_solution(const Store__Request *r);
 
 /**
  * Marks the new @job of the function @v, which has the request @own. A student's job gets
- * its teacher, and any other job perhaps stored_solution and own_cases.
+ * its teacher, and any other job perhaps stored_solution and own_cases. Every try gets
+ * own_cases, so that a client that does not know tries cannot take it for a solution.
  */
 void jsl_assignment_mark(Store__Job *job, const struct jsl_state *st,
 			 const Store__Request *own, const struct jsl_state_version *v);
+
+/** True if @job counts for the results of a student (S33). */
+bool jsl_assignment_is_attempt(const Store__Job *job);
 
 /**
  * True if each case of the unfinished job @stored waits for the end of the one before it.

@@ -178,10 +178,18 @@ static bool only_compiles(enum jsl_plan_mode mode)
 	return mode == JSL_PLAN_COMPILE_ONLY || mode == JSL_PLAN_FIND_HANDLER;
 }
 
-/* A call has no cases, so it only runs the program. */
+enum jsl_plan_mode jsl_plan_job_mode(const struct jsl_plan *p)
+{
+	return jsl_plan_has_nothing_to_try(p) ? JSL_PLAN_COMPILE_ONLY
+					      : JSL_PLAN_CUT_ERRORS;
+}
+
+/* A call has no cases, so it only runs the program. A try that only compiles must not get
+ * the diagnostics of the checker. */
 static bool uses_checker(const Store__Request *r, enum jsl_plan_mode mode)
 {
-	return jsl_plan_has_checker(r) && (r->cases != NULL || only_compiles(mode));
+	return jsl_plan_has_checker(r) &&
+	       (only_compiles(mode) ? !r->is_try : r->cases != NULL);
 }
 
 static void add_checker(struct draft *d, const Store__Files *checker,
@@ -273,6 +281,7 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.main = r->main,
 		.assertions = r->assertions,
 		.junit = r->junit,
+		.only_samples = r->junit && r->is_try,
 		.loopback = r->loopback && !only_compiles(mode),
 		.compile_only = only_compiles(mode),
 		.find_handler = mode == JSL_PLAN_FIND_HANDLER && !r->server,
@@ -314,6 +323,8 @@ uint64_t jsl_plan_needs(const struct jsl_plan *p, const Store__Limits *limits,
 	    jsl_plan_has_support(&p->request) || p->collect != NULL ||
 	    uses_checker(&p->request, mode))
 		needs |= JSL_FEATURE_GRADING;
+	if (p->request.junit && p->request.is_try)
+		needs |= JSL_FEATURE_SAMPLES;
 	return JSL_RULE(W10_NEEDS) ? needs : 0;
 }
 

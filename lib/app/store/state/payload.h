@@ -25,6 +25,9 @@ enum jsl_plan_mode {
 	JSL_PLAN_CUT_ERRORS    /* see jsl_spec.cut_error_output */
 };
 
+/** The mode for the runs of a stored job. */
+enum jsl_plan_mode jsl_plan_job_mode(const struct jsl_plan *p);
+
 /**
  * Encodes the spec for @c, which may be NULL. Returns what jsl_spec_encode() does, or
  * -ENOENT for a file that is not listed.
