@@ -511,6 +511,78 @@ START_TEST(other_jobs_say_what_they_have_replaced)
 }
 END_TEST
 
+/* ---- tries ---- */
+
+static struct sim_draft *trying(struct sim_draft *d)
+{
+	JSL_STORE_SET(&d->request, is_try, true);
+	return d;
+}
+
+START_TEST(a_try_runs_only_the_samples_and_is_no_attempt)
+{
+	const Store__JobView *view;
+	struct jsl_queue_id id;
+	struct sim_draft *d;
+
+	begin_with_class();
+	d = assignment("teacher");
+	add_sample(d, "80 1 last", "another");
+	EXPECT(d, OK);
+	id = submit(trying(attempt("ann")));
+	view = seen_by("ann", id);
+	ck_assert(view->n_cases == 2 && sim.n_runs == 2);
+	ck_assert_uint_eq(view->cases[0]->status, JSL_STATUS_OK);
+	ck_assert_uint_eq(view->cases[1]->status, JSL_STORE_WRONG_ANSWER);
+	ck_assert(view->job->is_try && view->job->own_cases && !view->job->has_teacher);
+	ck_assert(!seen_by("teacher", id)->job->has_teacher);
+	ck_assert_uint_eq(redacted(named(KIND(ROWS), "teacher", "t"), 0)->n_rows, 0);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(a_try_needs_a_job_for_stored_tests)
+{
+	struct sim_draft *d;
+
+	begin_with_assignment();
+	EXPECT(trying(sim_draft_job("ann", "plain", NULL)), BAD_REQUEST);
+	EXPECT(trying(assignment("teacher")), BAD_REQUEST);
+	EXPECT(named(KIND(PUT_FUNCTION), "teacher", "f"), OK);
+	EXPECT(trying(job_of("ann", "f")), BAD_REQUEST);
+	d = trying(attempt("teacher"));
+	add_sample(d, "80 1 own", "own");
+	EXPECT(d, BAD_REQUEST);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s17_a_try_waits_for_the_voters)
+{
+	sim_init(1);
+	sim.format = JSL_STORE_FORMAT_0_3;
+	start();
+	EXPECT(assignment(NULL), OK);
+	EXPECT(trying(attempt(NULL)), UPGRADING);
+	sim_deinit();
+}
+END_TEST
+
+/* The simulated workers lack JSL_FEATURE_SAMPLES. */
+START_TEST(w10_older_workers_get_no_try_with_junit)
+{
+	struct sim_draft *d;
+
+	begin_with_class();
+	d = with_support(private_function("teacher", "plain"), "80 1 " HIDDEN);
+	JSL_STORE_SET(&d->request, junit, true);
+	EXPECT(d, OK);
+	EXPECT(trying(attempt("ann")), UPGRADING);
+	EXPECT(attempt("ann"), OK);
+	sim_deinit();
+}
+END_TEST
+
 SUITE_MAIN("assignments in the store", a_student_gives_sources_and_a_label,
 	   a_student_calls_no_version_and_uses_only_the_newest,
 	   only_the_key_of_the_teacher_bounds_the_limits,
@@ -523,4 +595,7 @@ SUITE_MAIN("assignments in the store", a_student_gives_sources_and_a_label,
 	   a_student_gets_the_errors_of_only_its_own_compilation,
 	   the_teacher_lists_cancels_and_deletes_the_jobs_of_students,
 	   jobs_stay_with_their_teacher_when_names_change_hands,
-	   other_jobs_say_what_they_have_replaced)
+	   other_jobs_say_what_they_have_replaced,
+	   a_try_runs_only_the_samples_and_is_no_attempt,
+	   a_try_needs_a_job_for_stored_tests, s17_a_try_waits_for_the_voters,
+	   w10_older_workers_get_no_try_with_junit)

@@ -447,6 +447,16 @@ START_TEST(older_workers_cannot_ignore_the_settings_of_applications)
 }
 END_TEST
 
+START_TEST(older_workers_cannot_run_the_hidden_tests_of_a_try)
+{
+	struct jsl_spec in = {.sources = &letter, .n_sources = 1, .junit = 1};
+
+	ck_assert(shows_code_to_0_3(in));
+	in.only_samples = 1;
+	ck_assert(!shows_code_to_0_3(in));
+}
+END_TEST
+
 START_TEST(older_workers_may_ignore_only_the_default_probe)
 {
 	struct jsl_spec in = {.archive = stored, .server = 1, .http_probe = 1};
@@ -919,6 +929,7 @@ SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   services_come_out_as_they_went_in, fields_for_grading_come_out_as_they_went_in,
 	   fields_of_applications_come_out_as_they_went_in,
 	   older_workers_cannot_ignore_the_settings_of_applications,
+	   older_workers_cannot_run_the_hidden_tests_of_a_try,
 	   older_workers_may_ignore_only_the_default_probe,
 	   a_health_path_must_fit_into_a_request_line,
 	   older_workers_cannot_ignore_newer_fields, refuses_wrong_stored_files,

@@ -50,9 +50,9 @@ EXTRA_DIST += %D%/support.py
 # This one starts about twenty JVMs.
 long_tests += %D%/serving.py
 EXTRA_DIST += %D%/serving.py
-# This one needs junit5.
-long_tests += %D%/junit.py
-EXTRA_DIST += %D%/junit %D%/junit.py
+# These need junit5.
+long_tests += %D%/junit.py %D%/tries.py
+EXTRA_DIST += %D%/junit %D%/junit.py %D%/tries.py
 # These build the previous version.
 long_tests += %D%/files_mixed.sh
 long_tests += %D%/deploy_mixed.sh %D%/same_answers.py

@@ -171,6 +171,17 @@ class Marks(InFolder):
         run = client("jobs", answer({"jobs": [dict(job, own_cases=True)], "next": None}))
         self.assertTrue(run.out.endswith(b"  (stored solution) (own cases)\n"), run.out)
 
+    def test_a_try_says_that_it_does_not_count(self) -> None:
+        marks: dict[str, Any] = {"try": True, "own_cases": True}
+        job = {"id": "j1", "status": "ok", **marks}
+        run = client("test --function f --try A.java", answer(job, 202),
+                     stream(end("ok", message="It compiles", **marks)))
+        self.assertIs(run.requests[0].json()["try"], True)
+        self.assertEqual(run.out, b"It compiles\n")
+        self.assertIn("omit --try", run.err)
+        self.assertIn(b"  (try)\n", client("jobs", answer({"jobs": [job], "next": None})).out)
+        self.assertIn("--try", client("deploy f A.java --try", code=2).err)
+
     def test_a_hidden_failure_does_not_hide_that_of_a_sample(self) -> None:
         cases = [{"status": "wrong_answer", "hidden": True},
                  {"name": "a", "status": "exception", "sample": True, "stderr": "trace"}]
