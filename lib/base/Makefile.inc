@@ -15,6 +15,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/jvm_options.c %D%/jvm_options.h \
 	%D%/layout.c \
 	%D%/letter_case.c %D%/letter_case.h \
+	%D%/line_ends.h \
 	%D%/list.h \
 	%D%/log.c %D%/log.h \
 	%D%/map.c %D%/map.h \

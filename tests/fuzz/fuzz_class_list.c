@@ -1,61 +1,109 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Parses the input as a class list, without and with --column. Each person must get a
- * valid key of their own. A name must survive the way through a cell of CSV.
+ * valid key of their own. The grade sheet must have the same rows, and no formula.
  */
 
 #include "config.h"
 
+#include <errno.h>
 #include <string.h>
 
-#include "app/client/base/json.h"
 #include "app/client/base/print.h"
-#include "app/client/grading/class_list.h"
 #include "app/client/grading/csv.h"
-#include "app/client/grading/key_name.h"
+#include "app/sheet/export.h"
 #include "base/cleanup.h"
 #include "fuzz.h"
+
+static void check_note(void *arg, const char *text)
+{
+	(void)arg;
+	MUST(*text != '\0' && jsl_utf8_is_valid((struct jsl_bytes){text, strlen(text)}));
+}
+
+static struct jsl_sheet_report report = {
+	.column_setting = "--column",
+	.prefix_setting = "--prefix",
+	.on_note = check_note,
+};
+
+static struct jsl_csv read_back(char separator, const char *text)
+{
+	jsl_autofree char *file = client_format("sep=%c\n%s", separator, text);
+	struct jsl_csv csv = {0};
+
+	MUST(jsl_csv_parse(&csv, (struct jsl_bytes){file, strlen(file)}, &report) == 0);
+	return csv;
+}
 
 static void check_cell(const char *name)
 {
 	jsl_autofree char *cell = client_csv_text(name);
-	jsl_autofree char *file = client_format("sep=,\nbefore,%s,after\n", cell);
-	json_auto_t *rows = json_array();
-	const char *charset, *text;
-	size_t line;
+	jsl_autofree char *line = client_format("before,%s,after\n", cell);
+	struct jsl_csv csv = read_back(',', line);
 
-	MUST(client_csv_parse(rows, (struct jsl_bytes){file, strlen(file)}, &charset,
-			      &line) == NULL);
-	MUST(json_array_size(rows) == 1 &&
-	     client_csv_width(json_array_get(rows, 0)) == 3);
-	text = client_csv_cell(json_array_get(rows, 0), 2);
-	MUST(strcspn(text, "=+-@") > 0 || *name == '\0');
+	MUST(csv.n_rows == 1 && csv.width == 3);
+	MUST(strcspn(jsl_csv_cell(csv.rows[0], 2), "=+-@") > 0 || *name == '\0');
+	jsl_csv_deinit(&csv);
 }
 
-static void check_list(struct jsl_bytes data, const json_t *columns, const char *prefix)
+static void check_export(const struct jsl_sheet *sheet)
 {
-	client_autolist struct client_class_list list =
-		client_class_list_parse(data, columns, prefix);
-	json_auto_t *keys = json_object();
+	const struct jsl_csv *before = &sheet->list.csv;
+	jsl_autofree char *text = jsl_sheet_export(sheet);
+	struct jsl_csv csv;
 
-	MUST((list.error == NULL) != (list.summary == NULL) && list.line <= data.len + 1);
-	MUST(list.error != NULL || json_array_size(list.people) > 0);
-	for (size_t i = 0; i < json_array_size(list.people); i++) {
-		const json_t *person = json_array_get(list.people, i);
-		const char *key = client_string(person, "key", "");
-
-		MUST(client_is_key_name(key) && json_object_get(keys, key) == NULL);
-		json_object_set_new(keys, key, json_true());
-		check_cell(client_string(person, "name", ""));
+	if (before->n_rows == JSL_CSV_ROWS_MAX || before->width == JSL_CSV_COLUMNS_MAX)
+		return;
+	csv = read_back(before->separator == ';' ? ';' : ',', text);
+	MUST(csv.n_rows == before->n_rows + (sheet->list.layout.titles == NULL));
+	for (size_t i = 0; i < csv.n_rows; i++) {
+		MUST(jsl_csv_width(csv.rows[i]) ==
+		     before->width + !sheet->tasks[0].has_column);
+		for (size_t column = 1; column <= csv.width; column++)
+			MUST(strspn(jsl_csv_exact(csv.rows[i], column), "=@") == 0);
 	}
+	jsl_csv_deinit(&csv);
+}
+
+/* The only result belongs to @key, or to the first person if that is NULL. */
+static void check_list(struct jsl_bytes data, const struct jsl_class_list_opts *opts,
+		       const char *key)
+{
+	struct jsl_mark mark = {.ok = 1};
+	jsl_auto_sheet struct jsl_sheet sheet = {
+		.tasks = {{.name = "sum", .marks = &mark, .n_marks = 1}},
+		.n_tasks = 1,
+	};
+	int err = jsl_class_list_parse(&sheet.list, data, opts, &report);
+
+	if (err != 0) {
+		MUST(err == -EINVAL && report.line <= data.len + 1);
+		check_note(NULL, report.error);
+		return;
+	}
+	MUST(sheet.list.n_people > 0);
+	for (size_t i = 0; i < sheet.list.n_people; i++) {
+		const struct jsl_person *person = &sheet.list.people[i];
+
+		MUST(jsl_is_key_name(person->key.text));
+		MUST(jsl_class_list_find(&sheet.list, person->key.text) == person);
+		check_cell(person->name);
+	}
+	mark.key = key != NULL ? key : sheet.list.people[0].key.text;
+	err = jsl_sheet_fill(&sheet, &report);
+	MUST((err == 0) == (key == NULL));
+	if (err == 0)
+		check_export(&sheet);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	json_auto_t *columns = json_pack("[s,s]", "ID", "1");
+	struct jsl_class_list_opts opts = {.prefix = "", .cells_max = SIZE_MAX};
 
-	check_list((struct jsl_bytes){data, size}, NULL, "");
-	check_list((struct jsl_bytes){data, size}, columns,
-		   "a-prefix-with-thirty-two-letters");
+	check_list((struct jsl_bytes){data, size}, &opts, NULL);
+	opts.columns = (struct jsl_chosen_columns){2, {"ID", "1"}};
+	opts.prefix = "a-prefix-with-thirty-two-letters";
+	check_list((struct jsl_bytes){data, size}, &opts, "3b-1001");
 	return 0;
 }

@@ -33,12 +33,13 @@ lib/app/disk         | base                                        | libc event 
 lib/app/logs         | base store/model disk                       | libc event protobuf
 lib/app/transfer/core | base store/model                           | pure
 lib/app/transfer     | base files disk transfer                    | libc event openssl
+lib/app/sheet        | base                                        | libc openssl
 lib/app/http         | base                                        | libc event openssl
 lib/app/daemon       | base files store http                       | libc event
 lib/app/peer         | base files store functions disk logs transfer http daemon | libc event
 lib/app/gateway/history | base                                     | pure
-lib/app/gateway      | base store functions logs transfer http daemon peer gateway | libc event jansson openssl zlib
-lib/app/client       | base store/backup                           | libc jansson curl openssl
+lib/app/gateway      | base store functions logs transfer sheet http daemon peer gateway | libc event jansson openssl zlib
+lib/app/client       | base store/backup sheet                     | libc jansson curl openssl
 bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event
 TABLE

@@ -3,7 +3,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 
 %C%_libjsl_client_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS) \
 	$(EXPAT_CFLAGS) $(YAML_CFLAGS) $(ZIP_CFLAGS)
-%C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la \
+%C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la lib/app/sheet/libjsl-sheet.la \
 	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS) \
 	$(EXPAT_LIBS) $(YAML_LIBS) $(ZIP_LIBS)
 %C%_libjsl_client_la_SOURCES = \
@@ -50,12 +50,9 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/watch.c \
 	%D%/commands/watch_files.c %D%/commands/watch_files.h \
 	%D%/grading/class_keys.c %D%/grading/class_keys.h \
-	%D%/grading/class_list.c %D%/grading/class_list.h \
-	%D%/grading/csv.h \
-	%D%/grading/csv_read.c \
-	%D%/grading/csv_write.c \
-	%D%/grading/key_name.c %D%/grading/key_name.h \
-	%D%/grading/layout.c %D%/grading/layout.h \
+	%D%/grading/class_options.c %D%/grading/class_options.h \
+	%D%/grading/csv.c %D%/grading/csv.h \
+	%D%/grading/grade_sheet.c %D%/grading/grade_sheet.h \
 	%D%/grading/regrade.c %D%/grading/regrade.h \
 	%D%/grading/results.c %D%/grading/results.h \
 	%D%/init/build.c %D%/init/build.h \

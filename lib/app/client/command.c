@@ -21,6 +21,7 @@
 #include "app/client/output/report.h"
 #include "app/client/output/show.h"
 #include "app/client/project/resolve.h"
+#include "app/sheet/sheet.h"
 #include "base/cleanup.h"
 #include "base/nearest.h"
 #include "base/util.h"
@@ -223,12 +224,14 @@ static const struct command {
 	 "Exit with 1 if there is no dump.",
 	 .topic = INSPECT, .summary = "Print thread dumps of a function",
 	 .example = "threads shop"},
-	{"results", client_results, 1, 1, 0, READS | CLIENT_RESULTS,
-	 " NAME", "results takes the name of one task",
+	{"results", client_results, 1, JSL_SHEET_TASKS_MAX, 0, READS | CLIENT_RESULTS,
+	 " NAME...", "results takes the names of 1 to 200 tasks",
 	 "Print a row for each student of a task: the attempts, and the earliest job with\n"
-	 "the most ok cases. A student gets only its own row.",
-	 .topic = RUN, .summary = "Print the students' results for a task",
-	 .example = "results homework-1 --csv"},
+	 "the most ok cases. A student gets only its own row.\n"
+	 "With several tasks or a class list, print a grade sheet, which has a column\n"
+	 "with the number of ok cases for each task.",
+	 .topic = RUN, .summary = "Print the students' results or a grade sheet",
+	 .example = "results week1 week2 --from class.csv --csv"},
 	{"regrade", client_regrade, 1, 1, 0, READS,
 	 " NAME", "regrade takes the name of one task",
 	 "Grade the kept submissions of a task with its newest version, wait until that\n"

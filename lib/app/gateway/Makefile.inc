@@ -3,7 +3,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 
 %C%_libjsl_gateway_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(JANSSON_CFLAGS) $(CRYPTO_CFLAGS) \
 	$(PROTOBUF_C_CFLAGS) $(ZLIB_CFLAGS) -DJSL_CODEMIRROR_DIR='"$(codemirrordir)"'
-%C%_libjsl_gateway_la_LIBADD = lib/app/daemon/libjsl-daemon.la \
+%C%_libjsl_gateway_la_LIBADD = lib/app/daemon/libjsl-daemon.la lib/app/sheet/libjsl-sheet.la \
 	lib/app/store/backup/libjsl-backup.la $(JANSSON_LIBS) $(ZLIB_LIBS)
 %C%_libjsl_gateway_la_SOURCES = \
 	%D%/dev.c %D%/dev.h \
@@ -101,7 +101,8 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/stats/problems.c %D%/stats/problems.h \
 	%D%/web/asset.c %D%/web/asset.h \
 	%D%/web/codemirror.c %D%/web/codemirror.h \
-	%D%/web/page.c %D%/web/page.h
+	%D%/web/page.c %D%/web/page.h \
+	%D%/web/sheet.c %D%/web/sheet.h
 
 # The web page and the description of the API. The folders are prerequisites too, so that make
 # notices a deleted file.

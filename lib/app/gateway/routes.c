@@ -36,6 +36,7 @@
 #include "app/gateway/piston/piston.h"
 #include "app/gateway/routes.h"
 #include "app/gateway/web/page.h"
+#include "app/gateway/web/sheet.h"
 #include "base/util.h"
 
 #define PUBLIC_BODY_MAX 1024 /* bytes, so that strangers cannot fill the memory */
@@ -86,6 +87,7 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_PUT, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_put_alias},
 	{JSL_HTTP_GET, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_alias},
 	{JSL_HTTP_DELETE, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_delete_alias},
+	{JSL_HTTP_POST, "/grade-sheet", JSL_HTTP_KEYS, .api = jsl_api_grade_sheet},
 	{JSL_HTTP_GET, "/known-host", JSL_HTTP_PUBLIC, .api = jsl_api_known_host},
 	{JSL_HTTP_POST, "/files", JSL_HTTP_KEYS, .api = jsl_api_upload,
 	 .takes_file = true},

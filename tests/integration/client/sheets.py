@@ -24,6 +24,8 @@ NAMES = "Ada Lovelace\nZoë O'Neil\nJürgen Groß\n"
 TABLE = ("First name,Last name,Email,ID\nAda,Lovelace,a@example.org,007\n"
          "Zoë,O'Neil,z@example.org,12\nJürgen,Groß,j@example.org,13\n")
 UNTITLED = TABLE.partition("\n")[2]
+CANVAS = ("Student,ID,SIS User ID,t (12)\n,,,Manual Posting\n    Points Possible,,,5.00\n"
+          '"Lovelace, Ada",1,007,1.00\n"Turing, Alan",2,1002,EX\n"Student, Test",3,,\n')
 
 
 def cells(output: bytes) -> list[list[str]]:
@@ -80,6 +82,15 @@ class ClassLists(unittest.TestCase):
         for form in [NAMES.replace("\n", ",Student\n"), UNTITLED.replace(",12", ",Student")]:
             self.assertEqual(len(keys_of(form, "--column 1")), 3, form)
 
+    def test_rows_without_a_person_are_skipped_with_a_note(self) -> None:
+        run = client("key --from - --dry-run", NO_KEYS, stdin=CANVAS.encode())
+        self.assertEqual([line[1] for line in cells(run.out)], ["lovelace-ada", "turing-alan"])
+        self.assertIn("'Manual Posting' in line 2, 'Points Possible' in line 3, 'Student, Test' in",
+                      run.err)
+        self.assertEqual(len(keys_of(CANVAS, "--column 3")), 2)
+        self.assertEqual(keys_of(TABLE + "Total,,,3\n,,Overall average,2"), PEOPLE)
+        self.assertEqual(keys_of("Name\nTest Student"), [["Test Student", "test-student"]])
+
     def test_a_comma_in_a_name(self) -> None:
         for form in ['Name\n"Lovelace, Ada"', "Name\nLovelace, Ada", "ID;Name\n1;Lovelace, Ada"]:
             self.assertEqual(keys_of(form)[0][1], "lovelace-ada", form)
@@ -107,7 +118,7 @@ class ClassLists(unittest.TestCase):
             ("Java Basics\n\n" + NAMES, "may be a title"),
             ("Etu,Suku,Posti,Numero\n" + UNTITLED, "'Etu' may be a title"),
             ("Java Basics,,,\n" + UNTITLED, "may be a title"),
-            (NAMES.replace("\n", ",absent\n"), "--column NUMBER; line 1 has 1 'Ada Lovelace', 2"),
+            (NAMES.replace("\n", ",absent\n"), "or a number; line 1 has 1 'Ada Lovelace', 2"),
             (TABLE.replace("First", "Given other").replace("Last", "Other"), "which columns"),
             (NAMES + "Zoe ONeil", ":4: 'Zoe ONeil' would share the key zoe-oneil with 'Zoë"),
             (TABLE + ",,x@example.org,14", ":5: column 1 is empty"),
@@ -115,7 +126,6 @@ class ClassLists(unittest.TestCase):
             ('Name\n"Ada\nZoë\n"Bob" Ross\n', ":2: the closing quote"),
             ('Name\nAda\n"Bob', ":3: the closing quote"),
             (NAMES + "?ukasz K", ":4: '?ukasz K' has lost a letter"),
-            (TABLE + "Total,,,3", ":5: 'Total' is no name"),
             (NAMES + "Total: 3", "is no name"), ("Name\n---", "is no name"),
             ("Name\nAda\x1b[0m", "^[[0m' has a control character"),
             ("ID\n1.23457E+11", "format its column as text"), ("Name\n" + "a " * 101, "than 200"),
@@ -255,6 +265,93 @@ class Results(InFolder):
             **{f"a/source@{n}.java": b"%d" % n for n in range(2, len(sources) + 1)}})
         self.assertIn("not empty", client("results t --save t/new", code=2).err)
         client("results t --save other", results(row("..", sources=sources)), code=125)
+
+    def test_outdated_rows_are_marked(self) -> None:
+        run = client("results t --csv", results(row("a", outdated=True), row("b"),
+                                                row("c", outdated=True, key_deleted=True)))
+        self.assertEqual([line[9] for line in cells(run.out)],
+                         ["outdated", "", "key deleted, outdated"])
+
+    def test_latest_sources_are_saved_on_request(self) -> None:
+        both = results(row("a", sources=[{"name": "A.java", "text": "best"}],
+                           latest={"sources": [{"name": "A.java", "text": "latest"}]}))
+        client("results t --save out/1", both)
+        client("results t u --save out/2 --latest", both, results())
+        self.assertEqual({str(p.parent): p.read_text() for p in Path("out").rglob("A.java")},
+                         {"out/1/a": "best", "out/2/t/a": "best", "out/2/t/a@latest": "latest"})
+
+
+def sheet(words: str, text: str, *answers: bytes, encoding: str = "utf-8") -> tuple[str, str]:
+    """The output and the notes."""
+    run = client(f"results {words} --from -", *answers, stdin=text.encode(encoding))
+    return run.out.decode("utf-8-sig"), run.err
+
+
+class GradeSheets(unittest.TestCase):
+    def test_each_person_has_a_row_and_each_task_a_column(self) -> None:
+        answers = results(row("007"), row("12", ok=0)), results(row("12", outdated=True))
+        expected = ("First name,Last name,Email,ID,t,u\nAda,Lovelace,a@example.org,007,3,\n"
+                    "Zoë,O'Neil,z@example.org,12,0,3\nJürgen,Groß,j@example.org,13,,\n")
+        for old, new, encoding in [(",", ",", "utf-8"), (";", ";", "cp1252"),
+                                   ("\t", ",", "utf-16")]:
+            out, notes = sheet("t u --column id --csv", TABLE.replace(",", old), *answers,
+                               encoding=encoding)
+            self.assertEqual(out, expected.replace(",", new))
+            self.assertIn("u: outdated until you regrade the task: 12 (3 ok)", notes)
+        self.assertEqual(sheet("t u --column id", TABLE, *answers)[0].splitlines()[:3], [
+            "First name  Last name  Email          ID   t  u",
+            "Ada         Lovelace   a@example.org  007  3  -",
+            "Zoë         O'Neil     z@example.org  12   0  3 (outdated)"])
+
+    def test_json_has_every_cell(self) -> None:
+        out, _ = sheet("t u --json", "Name,x,x,\nAda,007,=1,a",
+                       results(row("ada", outdated=True)), results())
+        self.assertEqual(json.loads(out), {
+            "key": "ada", "name": "Ada", "marks": {"t": 3, "u": None}, "outdated": ["t"],
+            "list": {"Name": "Ada", "x": "007", "x#3": "=1", "#4": "a"}})
+
+    def test_only_formulas_change(self) -> None:
+        same = ["007", "1e5", "#6001", "-", "-1.5", " a  b ", 'a,"b"\nc', "3-4", "'=1"]
+        changed = {"=1": "'=1", "+a": "'+a", "-1+1": "'-1+1", "@a": "'@a", "\t=1": "\t'=1",
+                   "＝1": "'＝1", 'a;"=1': 'a;"\'=1', "a\n=1": "a\n'=1"}
+        text = io.StringIO()
+        titles = ["Name", *["=x"] * (len(same) + len(changed))]
+        csv.writer(text).writerows([titles, ["Ada", *same, *changed]])
+        top, ada = csv.reader(io.StringIO(sheet("t --csv", text.getvalue(), results())[0]))
+        self.assertEqual((top[1], ada), ("'=x", ["Ada", *same, *changed.values(), ""]))
+
+    def test_an_export_keeps_its_form(self) -> None:
+        out, notes = sheet("t --csv --column 3", CANVAS, results(row("007")))
+        self.assertEqual(out, CANVAS.replace("1.00", "3"))
+        self.assertIn("existing column 't (12)'", notes)
+        ada = results(row("ada"))
+        for words, before, after in [
+                ("t --column 1", "Username,End-of-Line Indicator\n#ada,#\n",
+                 "Username,t Points Grade,End-of-Line Indicator\n#ada,3,#\n"),
+                ("id", "Name,ID\nAda,7\n", "Name,ID,id\nAda,7,3\n"),
+                ("t", "Name,t2\nAda\n", "Name,t2,t\nAda,,3\n"), ("t", "Ada\n", ",t\nAda,3\n")]:
+            self.assertEqual(sheet(words + " --csv", before, ada)[0], after)
+
+    def test_a_list_that_fits_no_result_is_refused(self) -> None:
+        for key, hint in [("007", "try --column 4\n"), ("3b-zoe-oneil", "try --prefix 3b-\n"),
+                          ("b-007", "try --column 4 and --prefix b-\n"), ("x", "the keys\n")]:
+            run = client("results t --from -", results(row(key)), stdin=TABLE.encode(), code=2)
+            self.assertEqual((run.out, run.err[-len(hint):]), (b"", hint))
+        for words in ["--column 1", "--prefix a", "--latest", "--from - --key a", "u@1"]:
+            client(f"results t {words}", code=2)
+
+    def test_no_result_is_lost_silently(self) -> None:
+        out, notes = sheet("t --csv", "Name\nAda\nBob", results(
+            row("ada", ok=5, key_deleted=True), row("ada"), row("bob", ok=2, key_deleted=True),
+            row("bob", ok=1, key_deleted=True), *(row(f"x{n}") for n in range(12))))
+        self.assertEqual(out, "Name,t\nAda,3\nBob,2\n")
+        for note in ["has the key: x0 (3 ok),", "x9 (3 ok) and 2 more", "deleted: bob (2 ok)",
+                     "created again: ada (5 ok), bob (1 ok)"]:
+            self.assertIn(note, notes)
+
+    def test_without_a_list_each_key_has_a_row(self) -> None:
+        run = client("results t u t --csv", results(row("b")), results(row("007"), row("b", ok=1)))
+        self.assertEqual(run.out.decode(), "\ufeffkey,t,u\n007,,3\nb,3,1\n")
 
 
 def suite() -> ElementTree.Element:

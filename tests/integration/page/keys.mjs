@@ -83,12 +83,14 @@ await test("a class gets the keys that jsl-client gives it, and existing keys st
 	const list = `${folder("class", { "list.txt": names.join("\n") })}/list.txt`;
 	const expected = await client("key", "--from", list, "--prefix", "3b-", "--dry-run");
 	await newKey("3b-alan-turing", { share: 3 });
-	const page = await open(`${OPEN_URL}/#keys`);
+	const page = await open(`${OPEN_URL}/#keys`, { expected: /status of 400/ });
 	await choose(page, "Keys for a class…");
-	await type(page, "Names", "Ada Lovelace\n\nada\tlovelace");
+	await type(page, "Names or rows", "Name\nAda Lovelace\nada lovelace");
 	await choose(page, "Create");
-	await sees(page, "dialog [role=alert]", "Line 3 would get the key ada-lovelace");
-	await type(page, "Names", `${names.join("\n")}\n Alan\tTuring\n`);
+	await sees(page, "dialog [role=alert]", "line 3: 'ada lovelace' would share the key ada-lovelace");
+	await type(page, "Names or rows", "First name\tLast name\tID number\nAda\tLovelace\t1001");
+	await sees(page, "dialog [role=status] > :first-child", /1 key: ada-lovelace$/);
+	await type(page, "Names or rows", `${names.join("\n")}\n Alan\tTuring\n`);
 	await type(page, "Prefix", "3b-");
 	await sees(page, "dialog [role=status]", "8 keys: 3b-ada-lovelace,");
 	await hit(dialog(page).getByText("Quotas"));
@@ -107,6 +109,42 @@ await test("a class gets the keys that jsl-client gives it, and existing keys st
 	await choose(page, "Done");
 	await type(page, "Find a key", "TURING");
 	await sees(page, "#keys-rows tr:only-child", "3b-alan-turing");
+});
+
+await test("the grade sheet of a file is that of jsl-client", async () => {
+	const text = "Name;ID;Note\r\nZoë Weiß;007;=1\r\n<b>Alan;6002;\r\nTotal;;\r\n";
+	const list = `${folder("sheet", { "list.csv": Buffer.from(text, "latin1") })}/list.csv`;
+	for (const name of ["one", "two", "other"]) await api("PUT", `functions/${name}`, { private: true, cases: [{}] });
+	const student = await newKey("007", { submit_only: true });
+	await call(student, "POST", "jobs", { function: "one", source: "class" });
+	const page = await open(`${OPEN_URL}/#tasks`, { expected: /status of 400/ });
+	await choose(page, "Grade sheet…");
+	await hit(dialog(page).getByLabel("other"), "Space");
+	await page.getByLabel("Class list file").setInputFiles(list);
+	await sees(page, "dialog [role=status]", "line 3: '<b>Alan' is no name");
+	await type(page, "Key column", "ID");
+	await sees(page, "dialog [role=status]", "'Total' in line 4");
+	await audit(page);
+	const csv = await downloaded(page, "Download");
+	assert.equal(csv, "\ufeffName;ID;Note;one;two\nZoë Weiß;007;'=1;0;\n<b>Alan;6002;;;\nTotal;;;;\n");
+	assert.equal(csv, await client("results", "one", "two", "--from", list, "--column", "ID", "--csv"));
+	await sees(page, "#notice", "two: the task has no results");
+});
+
+await test("only teachers get grade sheets, and their size is limited", async () => {
+	const teacher = await newKey("teacher");
+	const status = async (body, secret = teacher) => (await send(secret, "POST", "grade-sheet", body)).status;
+	const task = results => ({ tasks: [{ name: "t", results }] });
+	assert.equal(await status({}, await newKey("pupil", { submit_only: true })), 403);
+	assert.equal(await status(task(Array(30000).fill({ key: "a", ok: 1 }))), 200);
+	assert.equal(await status(task(Array(30001).fill({ key: "a", ok: 1 }))), 413);
+	assert.equal(await status({ list_base64: btoa(`Name${",".repeat(999)}${"\na".repeat(200)}`) }), 413);
+	const wrong = [
+		{ list: "" }, { list_base64: "" }, { prefix: "a" }, { columns: Array(9).fill("1") },
+		{ tasks: [{ name: "=1" }] }, { tasks: Array(201).fill({ name: "t" }) },
+		task([{ key: "=1" }]), task([{ key: "a", ok: -1 }]), task([{ key: "a", outdated: 1 }]),
+	];
+	for (const body of wrong) assert.equal(await status(body), 400, JSON.stringify(body));
 });
 
 await test("a name that exists is refused, and a key sees no keys", async () => {

@@ -77,7 +77,8 @@ static int one_key(const struct client *c, const struct client_line *line)
 
 int client_key(const struct client *c, const struct client_line *line)
 {
-	const char *option = client_option_outside(line, ~CLIENT_CLASS);
+	const char *option =
+		client_option_outside(line, ~(CLIENT_CLASS | CLIENT_RESULTS));
 	bool has_list = client_option(line, "from") != NULL;
 
 	if (has_list == (line->n_words == 2))

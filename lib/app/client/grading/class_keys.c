@@ -9,19 +9,16 @@
 
 #include <fcntl.h>
 #include <signal.h>
-#include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "app/client/api/keys.h"
 #include "app/client/api/request.h"
-#include "app/client/base/file.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/grading/class_keys.h"
-#include "app/client/grading/class_list.h"
+#include "app/client/grading/class_options.h"
 #include "app/client/grading/csv.h"
-#include "app/client/grading/key_name.h"
-#include "base/cleanup.h"
 
 static const char *const columns[] = {"name", "key", "secret", NULL};
 
@@ -33,44 +30,6 @@ struct enrolment {
 	bool appends; /* standard output already has the rows of earlier runs */
 	size_t created, renewed, kept;
 };
-
-/* ---- the list ---- */
-
-static int check_prefix(const char *prefix)
-{
-	if (*prefix == '\0' ||
-	    (client_is_key_name(prefix) && strlen(prefix) <= CLIENT_KEY_PREFIX_MAX))
-		return 0;
-	client_complain(
-		"--prefix '%s': must be at most %d letters, digits, '.', '_' or '-', "
-		"beginning with a letter or digit",
-		prefix, CLIENT_KEY_PREFIX_MAX);
-	return CLIENT_EXIT_USAGE;
-}
-
-static int read_list(const struct client_line *line, struct client_class_list *list)
-{
-	const char *path = client_string(line->options, "from", "");
-	const char *prefix = client_string(line->options, "prefix", "");
-	const char *name = client_input_name(path);
-	jsl_autofree char *data = NULL;
-	size_t len;
-
-	if (check_prefix(prefix) != 0 ||
-	    client_input_read(path, "a class list", CLIENT_CLASS_LIST_BYTES_MAX, &data,
-			      &len) != 0)
-		return CLIENT_EXIT_USAGE;
-	*list = client_class_list_parse((struct jsl_bytes){data, len},
-					client_option(line, "column"), prefix);
-	if (list->error != NULL && list->line > 0)
-		client_complain("%s:%zu: %s", name, list->line, list->error);
-	else
-		client_complain("%s: %s", name,
-				list->error != NULL ? list->error : list->summary);
-	return list->error != NULL ? CLIENT_EXIT_USAGE : 0;
-}
-
-/* ---- the keys ---- */
 
 /* An object (given) with the names of all keys; NULL after an error message. */
 static json_t *fetch_existing(const struct client *c)
@@ -95,13 +54,12 @@ static bool stdout_has_rows(void)
 }
 
 /* @secret is NULL for none. */
-static int print_person(const struct enrolment *e, const json_t *person,
+static int print_person(const struct enrolment *e, const struct jsl_person *person,
 			const char *secret)
 {
-	const char *key = client_string(person, "key", "");
-	json_auto_t *row =
-		json_pack("{s:O,s:s,s:s?}", "name", json_object_get(person, "name"),
-			  "key", key, "secret", secret);
+	const char *key = person->key.text;
+	json_auto_t *row = json_pack("{s:s,s:s,s:s?}", "name", person->name, "key", key,
+				     "secret", secret);
 
 	if (secret == NULL && e->appends)
 		return 0;
@@ -118,9 +76,9 @@ static int print_person(const struct enrolment *e, const json_t *person,
 	return CLIENT_EXIT_CLUSTER;
 }
 
-static int enrol(struct enrolment *e, const json_t *person)
+static int enrol(struct enrolment *e, const struct jsl_person *person)
 {
-	const char *key = client_string(person, "key", "");
+	const char *key = person->key.text;
 	bool exists = json_object_get(e->existing, key) != NULL;
 	bool keeps = exists && !e->renews;
 	json_auto_t *answer = NULL;
@@ -137,8 +95,7 @@ static int enrol(struct enrolment *e, const json_t *person)
 		keeps = secret == NULL; /* another client has just created the key */
 	}
 	if (keeps)
-		client_complain("the key %s for %s exists already", key,
-				client_string(person, "name", ""));
+		client_complain("the key %s for %s exists already", key, person->name);
 	e->kept += keeps;
 	e->renewed += !keeps && exists;
 	e->created += !keeps && !exists;
@@ -165,7 +122,7 @@ static void summarise(const struct enrolment *e)
 			n > 0 && !e->is_dry ? "; secrets are shown only once" : "");
 }
 
-static int enrol_all(struct enrolment *e, const json_t *people)
+static int enrol_all(struct enrolment *e, const struct jsl_class_list *list)
 {
 	int code;
 
@@ -174,8 +131,8 @@ static int enrol_all(struct enrolment *e, const json_t *people)
 	if (!e->c->json && !e->appends)
 		client_csv_print_titles(columns);
 	code = client_flush();
-	for (size_t i = 0; code == 0 && i < json_array_size(people); i++)
-		code = enrol(e, json_array_get(people, i));
+	for (size_t i = 0; code == 0 && i < list->n_people; i++)
+		code = enrol(e, &list->people[i]);
 	summarise(e);
 	if (code != 0)
 		client_complain(
@@ -186,7 +143,7 @@ static int enrol_all(struct enrolment *e, const json_t *people)
 
 int client_class_keys(const struct client *c, const struct client_line *line)
 {
-	client_autolist struct client_class_list list = {0};
+	jsl_auto_class_list struct jsl_class_list list = {0};
 	json_auto_t *quotas = client_option_fields(line);
 	json_auto_t *existing = NULL;
 	struct enrolment e = {
@@ -196,9 +153,10 @@ int client_class_keys(const struct client *c, const struct client_line *line)
 		.renews = client_option(line, "new-secret") != NULL,
 		.appends = stdout_has_rows(),
 	};
+	int code = client_class_list_read(line, &list);
 
-	if (read_list(line, &list) != 0)
-		return CLIENT_EXIT_USAGE;
+	if (code != 0)
+		return code;
 	e.existing = existing = fetch_existing(c);
-	return existing != NULL ? enrol_all(&e, list.people) : CLIENT_EXIT_CLUSTER;
+	return existing != NULL ? enrol_all(&e, &list) : CLIENT_EXIT_CLUSTER;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * jsl-client results: prints the rows of a task, and saves their sources. All pages are
+ * jsl-client results: prints the rows of tasks, and saves their sources. All pages are
  * read before a table is printed, so a failure never leaves a table that lacks students.
  *
  * Students choose the names of their sources. So --save writes only into a new directory,
@@ -11,18 +11,20 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <limits.h>
 #include <string.h>
 
 #include "app/client/api/request.h"
-#include "app/client/base/file.h"
+#include "app/client/output/saved_sources.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
+#include "app/client/grading/class_options.h"
 #include "app/client/grading/csv.h"
-#include "app/client/grading/key_name.h"
+#include "app/client/grading/grade_sheet.h"
+#include "app/sheet/key_name.h"
 #include "app/client/grading/results.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 
 static const struct client_table result_table = {
 	.columns = {
@@ -38,10 +40,13 @@ static const struct client_table result_table = {
 		{"", "remark", CLIENT_CELL_PLAIN, 0},
 	}};
 
-static bool is_deleted(const json_t *row)
-{
-	return json_is_true(json_object_get(row, "key_deleted"));
-}
+/* What to read of one task. */
+struct query {
+	const char *task;
+	const json_t *key; /* NULL: all keys */
+	const char *dir;   /* for the sources, or NULL */
+	bool saves_latest, keeps_sources;
+};
 
 /* ---- --save ---- */
 
@@ -74,44 +79,18 @@ static int check_directory(const char *path)
 	return CLIENT_EXIT_USAGE;
 }
 
-/* Whether @name is a Java file below its directory, without blanks, quotes or globs. */
-static bool is_safe(const char *name)
-{
-	size_t len = 0; /* of the current part */
-
-	for (const unsigned char *at = (const unsigned char *)name; *at != '\0'; at++) {
-		if ((len == 0 && strchr("./-", *at) != NULL) || *at <= ' ' ||
-		    strchr("\"&'()*:;<>?@[\\]`{|}\x7f", *at) != NULL)
-			return false;
-		len = *at == '/' ? 0 : len + 1;
-	}
-	return client_ends_with(name, ".java") && strlen(name) <= NAME_MAX;
-}
-
-static int write_source(const char *path, const json_t *source)
-{
-	jsl_autofree char *memory = NULL;
-	struct jsl_bytes text = client_get_bytes(source, "text", "text_base64", &memory);
-	FILE *file = client_file_create(path, "wxe");
-
-	if (file == NULL)
-		return -errno;
-	if (text.len > 0)
-		fwrite(text.data, 1, text.len, file);
-	return client_file_close(file);
-}
-
 /* A source without a usable name gets a number. No student can make the command fail. */
 static int save_source(const char *dir, const json_t *source, size_t number)
 {
 	const char *name = client_string(source, "name", "");
 	jsl_autofree char *path = client_format("%s/%s", dir, name);
-	int err = is_safe(name) ? write_source(path, source) : -EINVAL;
+	int err = client_is_safe_source_name(name) ? client_write_source(path, source)
+						   : -EINVAL;
 
 	if (err == -EINVAL || err == -EEXIST || err == -ENOTDIR || err == -EILSEQ) {
 		free(path);
 		path = client_format("%s/source@%zu.java", dir, number);
-		err = write_source(path, source);
+		err = client_write_source(path, source);
 	}
 	return err == 0 ? 0 : complain(path, err);
 }
@@ -128,21 +107,32 @@ static char *new_directory(const char *top, const char *key, const char *mark)
 	return dir;
 }
 
-static int save_row(const char *top, const json_t *row)
+static int save_sources(const char *dir, const json_t *submission)
 {
-	const json_t *sources = json_object_get(row, "sources");
-	const char *key = client_string(row, "key", "");
-	jsl_autofree char *dir = NULL;
+	const json_t *sources = json_object_get(submission, "sources");
 
-	if (!client_is_key_name(key)) {
-		client_complain("the gateway has sent '%s' as the name of a key", key);
-		return CLIENT_EXIT_CLUSTER;
-	}
-	dir = new_directory(top, key, is_deleted(row) ? "@deleted" : "");
 	for (size_t i = 0; i < json_array_size(sources); i++)
 		if (save_source(dir, json_array_get(sources, i), i + 1) != 0)
 			return CLIENT_EXIT_CLUSTER;
 	return 0;
+}
+
+static int save_row(const struct query *q, const json_t *row)
+{
+	bool is_deleted = json_is_true(json_object_get(row, "key_deleted"));
+	const char *key = client_string(row, "key", "");
+	jsl_autofree char *best = NULL;
+	jsl_autofree char *latest = NULL;
+
+	if (!jsl_is_key_name(key)) {
+		client_complain("the gateway has sent '%s' as the name of a key", key);
+		return CLIENT_EXIT_CLUSTER;
+	}
+	best = new_directory(q->dir, key, is_deleted ? "@deleted" : "");
+	latest = client_format("%s@latest", best);
+	if (save_sources(best, row) != 0)
+		return CLIENT_EXIT_CLUSTER;
+	return q->saves_latest ? save_sources(latest, json_object_get(row, "latest")) : 0;
 }
 
 /* ---- the rows ---- */
@@ -163,36 +153,40 @@ static json_t *fetch_page(const struct client *c, const char *name, const char *
 	return NULL;
 }
 
-/* Only --json prints sources, so they leave the memory after --save otherwise. */
-static int take_page(const struct client *c, const json_t *page, const char *dir,
-		     json_t *rows)
+static int take_page(const struct query *q, const json_t *page, json_t *rows)
 {
 	const json_t *results = json_object_get(page, "results");
 
 	for (size_t i = 0; i < json_array_size(results); i++) {
 		json_t *row = json_array_get(results, i);
 
-		if (dir != NULL && save_row(dir, row) != 0)
+		if (q->dir != NULL && save_row(q, row) != 0)
 			return CLIENT_EXIT_CLUSTER;
-		if (!c->json)
+		if (!q->keeps_sources) {
 			json_object_del(row, "sources");
-		if (!c->json && is_deleted(row))
-			json_object_set_new(row, "remark", json_string("key deleted"));
+			json_object_del(json_object_get(row, "latest"), "sources");
+		}
 		json_array_append(rows, row);
 	}
 	return 0;
 }
 
-static int fetch_pages(const struct client *c, const char *name, const char *query,
-		       const char *dir, json_t *rows)
+static int fetch_rows(const struct client *c, const struct query *q, json_t *rows)
 {
+	bool needs_sources = q->keeps_sources || q->dir != NULL;
+	jsl_autofree char *path =
+		client_path("/functions/", q->task,
+			    needs_sources ? "/results" : "/results?sources=false");
 	json_auto_t *after = NULL;
 
+	if (path == NULL)
+		return CLIENT_EXIT_USAGE;
+	client_add_parameter(&path, "key", q->key);
 	for (;;) {
-		json_auto_t *page = fetch_page(c, name, query, after);
+		json_auto_t *page = fetch_page(c, q->task, path, after);
 		json_t *next = json_object_get(page, "next");
 
-		if (page == NULL || take_page(c, page, dir, rows) != 0)
+		if (page == NULL || take_page(q, page, rows) != 0)
 			return CLIENT_EXIT_CLUSTER;
 		if (next == NULL || json_is_null(next))
 			return 0;
@@ -203,28 +197,33 @@ static int fetch_pages(const struct client *c, const char *name, const char *que
 
 json_t *client_results_fetch(const struct client *c, const char *name)
 {
-	jsl_autofree char *query =
-		client_path("/functions/", name, "/results?sources=false");
 	json_auto_t *rows = json_array();
 
-	if (query == NULL || fetch_pages(c, name, query, NULL, rows) != 0)
-		return NULL;
-	return json_incref(rows);
+	return fetch_rows(c, &(struct query){.task = name}, rows) == 0 ? json_incref(rows)
+								       : NULL;
 }
 
-static int fetch_rows(const struct client *c, const struct client_line *line,
-		      json_t *rows)
-{
-	const char *name = line->words[1],
-		   *dir = client_string(line->options, "save", NULL);
-	jsl_autofree char *query = client_path(
-		"/functions/", name,
-		c->json || dir != NULL ? "/results" : "/results?sources=false");
+/* ---- the table of one task ---- */
 
-	if (query == NULL || (dir != NULL && check_directory(dir) != 0))
-		return CLIENT_EXIT_USAGE;
-	client_add_parameter(&query, "key", client_option(line, "key"));
-	return fetch_pages(c, name, query, dir, rows);
+static void add_remark(json_t *row)
+{
+	static const struct {
+		const char *field, *text;
+	} flags[] = {
+		{"key_deleted", "key deleted"},
+		{"outdated", "outdated"},
+		{"regrading", "regrading"},
+	};
+
+	for (size_t i = 0; i < JSL_COUNT(flags); i++) {
+		const char *before = client_string(row, "remark", "");
+		const char *comma = *before != '\0' ? ", " : "";
+
+		if (json_is_true(json_object_get(row, flags[i].field)))
+			json_object_set_new(
+				row, "remark",
+				json_sprintf("%s%s%s", before, comma, flags[i].text));
+	}
 }
 
 static int print_csv(const json_t *rows)
@@ -239,20 +238,82 @@ static int print_csv(const json_t *rows)
 	return client_flush();
 }
 
+static int print_task(const struct client *c, const json_t *rows, bool as_csv)
+{
+	struct client_table table = result_table;
+
+	for (size_t i = 0; !c->json && i < json_array_size(rows); i++)
+		add_remark(json_array_get(rows, i));
+	return as_csv ? print_csv(rows) : client_table_print(c, &table, rows);
+}
+
+/* ---- the command ---- */
+
+static bool has(const struct client_line *line, const char *option)
+{
+	return client_option(line, option) != NULL;
+}
+
+static bool wants_sheet(const struct client_line *line)
+{
+	return line->n_words > 2 || has(line, "from");
+}
+
+static int check_line(const struct client *c, const struct client_line *line)
+{
+	const char *dir = client_string(line->options, "save", NULL);
+
+	if (has(line, "csv") && c->json)
+		return client_usage("results takes either --csv or --json");
+	if (has(line, "from") && has(line, "key"))
+		return client_usage("results takes either --from or --key");
+	if (!has(line, "from") && (has(line, "column") || has(line, "prefix")))
+		return client_usage(
+			"--column and --prefix need a class list: add --from FILE");
+	if (has(line, "latest") && dir == NULL)
+		return client_usage("--latest only selects sources: add --save DIR");
+	for (size_t i = 1; i < line->n_words; i++)
+		if (strchr(line->words[i], '@') != NULL)
+			return client_usage(
+				"results covers all versions: name the task without one");
+	return dir != NULL ? check_directory(dir) : 0;
+}
+
+/* Adds the rows of @task to the object @results, unless they are there already. */
+static int fetch_task(const struct client *c, const struct client_line *line,
+		      const char *task, json_t *results)
+{
+	json_auto_t *rows = json_array();
+	jsl_autofree char *own_dir = NULL;
+	struct query q = {
+		.task = task,
+		.key = client_option(line, "key"),
+		.dir = client_string(line->options, "save", NULL),
+		.saves_latest = has(line, "latest"),
+		.keeps_sources = c->json && !wants_sheet(line),
+	};
+
+	if (json_object_get(results, task) != NULL)
+		return 0;
+	if (q.dir != NULL && line->n_words > 2)
+		q.dir = own_dir = client_format("%s/%s", q.dir, task);
+	json_object_set(results, task, rows);
+	return fetch_rows(c, &q, rows);
+}
+
 int client_results(const struct client *c, const struct client_line *line)
 {
-	bool as_csv = client_option(line, "csv") != NULL;
-	struct client_table table = result_table;
-	json_auto_t *rows = json_array();
-	int code;
+	json_auto_t *results = json_object();
+	jsl_auto_sheet struct jsl_sheet sheet = {0};
+	int code = check_line(c, line);
 
-	if (as_csv && c->json)
-		return client_usage("results takes either --csv or --json");
-	if (strchr(line->words[1], '@') != NULL)
-		return client_usage(
-			"results covers all versions: name the task without one");
-	code = fetch_rows(c, line, rows);
+	if (code == 0 && has(line, "from"))
+		code = client_class_list_read(line, &sheet.list);
+	for (size_t i = 1; code == 0 && i < line->n_words; i++)
+		code = fetch_task(c, line, line->words[i], results);
 	if (code != 0)
 		return code;
-	return as_csv ? print_csv(rows) : client_table_print(c, &table, rows);
+	if (wants_sheet(line))
+		return client_grade_sheet(c, &sheet, results, has(line, "csv"));
+	return print_task(c, json_object_get(results, line->words[1]), has(line, "csv"));
 }

@@ -10,6 +10,7 @@
 #include "app/client/input/text.h"
 #include "base/cleanup.h"
 #include "base/encoding.h"
+#include "base/line_ends.h"
 #include "base/utf8.h"
 
 #define PIECE_BYTES (64u << 10)
@@ -34,16 +35,9 @@ char *client_decode(struct jsl_bytes *text)
 
 char *client_with_unix_lines(struct jsl_bytes text)
 {
-	const char *from = text.data;
-	char *copy = client_alloc(text.len + 1), *to = copy;
+	char *copy = client_alloc(text.len + 1);
 
-	for (size_t i = 0; i < text.len; i++) {
-		if (from[i] != '\r')
-			*to++ = from[i];
-		else if (i + 1 == text.len || from[i + 1] != '\n')
-			*to++ = '\n';
-	}
-	*to = '\0';
+	jsl_copy_with_unix_lines(text, copy);
 	return copy;
 }
 

@@ -141,16 +141,29 @@ static char *cell(const struct client_column *column, const json_t *row)
 	return text != NULL ? client_inline(text) : NULL;
 }
 
+static void widen(size_t *width, const char *text)
+{
+	if (text != NULL && jsl_utf8_count(text) <= WIDTH_MAX)
+		*width = jsl_max(*width, jsl_utf8_count(text));
+}
+
+/* Prints @text after @gap blanks. Returns the gap before the next cell. */
+static size_t print_cell(const char *text, size_t gap, size_t width)
+{
+	size_t len = jsl_utf8_count(text);
+
+	printf("%*s%s", (int)gap, "", text);
+	return jsl_max(width, len) - len + 2;
+}
+
 void client_table_fit(struct client_table *t, const json_t *rows)
 {
 	for (struct client_column *col = t->columns; col->title != NULL; col++) {
 		col->width = jsl_max(col->width, strlen(col->title));
 		for (size_t i = 0; i < json_array_size(rows); i++) {
 			jsl_autofree char *text = cell(col, json_array_get(rows, i));
-			size_t width = text != NULL ? jsl_utf8_count(text) : 0;
 
-			if (width <= WIDTH_MAX)
-				col->width = jsl_max(col->width, width);
+			widen(&col->width, text);
 		}
 	}
 }
@@ -163,12 +176,10 @@ static void print_row(const struct client_table *t, const json_t *row)
 	for (const struct client_column *col = t->columns; col->title != NULL; col++) {
 		jsl_autofree char *made = cell(col, row);
 		const char *text = row == NULL ? col->title : made != NULL ? made : "-";
-		size_t width = jsl_utf8_count(text);
 
 		if (*col->title == '\0' && made == NULL)
 			break;
-		printf("%*s%s", (int)gap, "", text);
-		gap = jsl_max(col->width, width) - width + 2;
+		gap = print_cell(text, gap, col->width);
 	}
 	putchar('\n');
 }
@@ -184,5 +195,38 @@ int client_table_print(const struct client *c, struct client_table *t, const jso
 			client_print_json(c, json_array_get(rows, i));
 		else
 			print_row(t, json_array_get(rows, i));
+	return client_flush();
+}
+
+/* The text of a cell as it is printed (given). */
+static char *grid_cell(const json_t *rows, size_t row, size_t column)
+{
+	const json_t *text = json_array_get(json_array_get(rows, row), column);
+
+	return client_inline(json_string_length(text) > 0 ? json_string_value(text)
+							  : "-");
+}
+
+int client_grid_print(const json_t *rows)
+{
+	size_t n = json_array_size(json_array_get(rows, 0));
+	jsl_autofree size_t *widths = client_alloc(n * sizeof(*widths));
+
+	for (size_t column = 0; column < n; column++) {
+		widths[column] = 0;
+		for (size_t row = 0; row < json_array_size(rows); row++) {
+			jsl_autofree char *text = grid_cell(rows, row, column);
+
+			widen(&widths[column], text);
+		}
+	}
+	for (size_t row = 0; row < json_array_size(rows); row++) {
+		for (size_t column = 0, gap = 0; column < n; column++) {
+			jsl_autofree char *text = grid_cell(rows, row, column);
+
+			gap = print_cell(text, gap, widths[column]);
+		}
+		putchar('\n');
+	}
 	return client_flush();
 }

@@ -45,4 +45,7 @@ void client_table_fit(struct client_table *t, const json_t *rows);
 int client_table_print(const struct client *c, struct client_table *t,
 		       const json_t *rows);
 
+/** Likewise print @rows, which are arrays with the same number of strings, as a table. */
+int client_grid_print(const json_t *rows);
+
 #endif

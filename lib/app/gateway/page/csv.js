@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Saves a table for spreadsheets, by the rules of jsl-client (lib/app/client/grading/csv_write.c).
+// Saves a table for spreadsheets, by the rules of jsl-client (lib/app/client/grading/csv.c).
 //
 // Students choose some of the texts, and a spreadsheet would run "=..." as a formula. It would also
 // turn 007 into 7, and mar1 into a date. Quotes prevent neither, so such a text gets an apostrophe.
@@ -45,6 +45,8 @@ function cell(value) {
 	return /[,;"]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
+export const saveCsv = (name, text) => download(name, [BYTE_ORDER_MARK, text], "text/csv");
+
 /**
  * @param {string} name of the file
  * @param {string[]} columns the titles, which are also the fields of each row
@@ -52,5 +54,5 @@ function cell(value) {
  */
 export function downloadCsv(name, columns, rows) {
 	const lines = [columns, ...rows.map(row => columns.map(column => cell(row[column])))];
-	download(name, [BYTE_ORDER_MARK, ...lines.map(line => `${line.join(",")}\n`)], "text/csv");
+	saveCsv(name, lines.map(line => `${line.join(",")}\n`).join(""));
 }

@@ -2,19 +2,15 @@
 // Creates, changes and deletes keys. Each function resolves to false if the user cancels.
 import { json, request } from "../api.js";
 import { confirmLoss, field, showForm } from "../dialog.js";
-import { el, notice } from "../dom.js";
+import { el, fillText, notice } from "../dom.js";
 import { count } from "../format.js";
-import { readClass } from "./names.js";
 import { quotaControls } from "./quotas.js";
+import { classControls } from "./roster.js";
 import { addSecret, dropSecret } from "./secrets.js";
 
 const NAME_PATTERN = "[A-Za-z0-9][A-Za-z0-9._\\-]*";
 const NAME_RULE = "Letters, digits, dots, hyphens and underscores. Begin with a letter or digit.";
 const NAME_MAX = 64;
-const PREFIX_MAX = 32;
-const PREVIEW_NAMES = 3;
-
-const nameInput = props => el("input", { pattern: NAME_PATTERN, title: NAME_RULE, ...props });
 
 /** @returns {Promise<Key>} */
 const put = (name, fields) => json(`keys/${name}`, { method: "PUT", body: JSON.stringify(fields) });
@@ -36,7 +32,7 @@ async function create(person, fields) {
 }
 
 export function createKey() {
-	const input = nameInput({ required: true, maxLength: NAME_MAX });
+	const input = el("input", { pattern: NAME_PATTERN, title: NAME_RULE, required: true, maxLength: NAME_MAX });
 	const quotas = quotaControls();
 	const submit = async () => {
 		const name = input.value;
@@ -47,14 +43,6 @@ export function createKey() {
 	};
 	const content = [field("Name", input, NAME_RULE), ...quotas.nodes];
 	return showForm({ title: "New key", content, verb: "Create", submit });
-}
-
-/** @param {Person[]} people */
-function preview(people) {
-	if (!people.length) return "";
-	const names = people.slice(0, PREVIEW_NAMES).map(person => person.key);
-	if (people.length > names.length) names.push("…");
-	return `${count(people.length, "key")}: ${names.join(", ")}`;
 }
 
 /**
@@ -73,7 +61,7 @@ async function enrol(people, fields, status) {
 	let created = 0;
 	for (const person of missing) {
 		if (!status.isConnected) return;
-		status.textContent = `Creating key ${created + 1} of ${missing.length}…`;
+		fillText(status, `Creating key ${created + 1} of ${missing.length}…`);
 		if (await create(person, fields)) created++;
 	}
 	const kept = people.length - created;
@@ -82,25 +70,14 @@ async function enrol(people, fields, status) {
 }
 
 export function createClass() {
-	const names = el("textarea", { required: true, rows: 6 });
-	const prefix = nameInput({ maxLength: PREFIX_MAX, placeholder: "3b-" });
-	const status = el("small", { role: "status" });
+	const list = classControls();
 	const quotas = quotaControls(undefined, { submit_only: true });
-	const people = () => readClass(names.value, prefix.value);
-	names.oninput = prefix.oninput = async () => {
-		status.textContent = await people().then(preview, error => error.message);
-	};
 	const submit = async () => {
-		const list = await people();
-		if (!list.length) throw Error("The list has no names.");
-		await enrol(list, quotas.read(), status);
+		const { people } = await list.read();
+		if (!people.length) throw Error("Choose a class list, or enter the names.");
+		await enrol(people, quotas.read(), list.status);
 	};
-	const content = [
-		field("Names", names, "One person in each line, without titles. Existing keys stay."),
-		field("Prefix", prefix, "Optional. It keeps namesakes in different classes apart."),
-		status,
-		...quotas.nodes,
-	];
+	const content = [...list.nodes, ...quotas.nodes];
 	return showForm({ title: "Keys for a class", content, verb: "Create", submit });
 }
 

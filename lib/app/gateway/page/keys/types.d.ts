@@ -23,6 +23,12 @@ interface Person {
 	key: string;
 }
 
+interface GradeSheet {
+	people: Person[];
+	notes: string[];
+	csv: string;
+}
+
 interface Secret extends Person {
 	secret: string;
 }

@@ -7,6 +7,7 @@ import { poll } from "../poll.js";
 import { keyName, owns, signedIn } from "../session.js";
 import { fetchResults, fetchTasks } from "./requests.js";
 import { progress, verdict } from "./results.js";
+import { offerSheet } from "./sheet.js";
 
 // Each task needs a request for its results, so a refresh reads only some of them.
 const NEW_AT_ONCE = 30;
@@ -66,6 +67,7 @@ function show(tasks) {
 		"No tasks yet. A task tests the programs of students with hidden cases. " +
 		"As a teacher, choose New task.";
 	fillRows($("tasks-rows"), tasks.map(taskRow), textIfEmpty);
+	offerSheet(tasks.filter(owns));
 	// Every key may store a task, but a student comes to solve one.
 	$("tasks-new").className = `end deploys ${tasks.every(owns) ? "main" : "framed"}`;
 }

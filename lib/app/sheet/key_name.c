@@ -13,12 +13,11 @@
 #include <openssl/sha.h>
 #include <string.h>
 
-#include "app/client/base/print.h"
-#include "app/client/grading/key_name.h"
-#include "base/cleanup.h"
+#include "app/sheet/key_name.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
+#define TEXT_MAX   1024 /* bytes that count; a class list refuses longer names */
 #define HASH_BYTES 4
 #define HASH_LEN   (1 + 2 * HASH_BYTES) /* with its hyphen */
 
@@ -49,14 +48,14 @@ static const struct ligature {
 	{0x1fc, 0x1fd, "ae"},
 };
 
-bool client_is_key_name(const char *text)
+bool jsl_is_key_name(const char *text)
 {
 	size_t len = 0;
 
 	while (isalnum((unsigned char)text[len]) ||
 	       (len > 0 && text[len] != '\0' && strchr("._-", text[len]) != NULL))
 		len++;
-	return len > 0 && len <= CLIENT_KEY_NAME_MAX && text[len] == '\0';
+	return len > 0 && len <= JSL_KEY_NAME_MAX && text[len] == '\0';
 }
 
 /* Apostrophes, accents that are characters of their own, and invisible characters. */
@@ -94,13 +93,13 @@ static char *put_letter(char *to, uint32_t c)
 }
 
 /*
- * The words of @name (given), with other scripts as they are. A single dot or underscore
+ * Writes the words of @name, with other scripts as they are. A single dot or underscore
  * between two words stays, as in a login.
  */
-static char *fold(const char *name)
+static void fold(const char *name, char text[TEXT_MAX + 1])
 {
-	struct jsl_bytes rest = {name, strlen(name)};
-	char *text = client_alloc(rest.len + 1), *to = text;
+	struct jsl_bytes rest = {name, strnlen(name, TEXT_MAX)};
+	char *to = text;
 	char gap = '\0';
 
 	for (size_t n; (n = jsl_utf8_char_len(rest)) > 0;) {
@@ -119,7 +118,6 @@ static char *fold(const char *name)
 		to = put_letter(to, c);
 	}
 	*to = '\0';
-	return text;
 }
 
 /* Cuts the folded @text down to its ASCII words, and to @max bytes. */
@@ -137,20 +135,27 @@ static void shorten(char *text, size_t max)
 	text[len - (len > 0 && !isalnum((unsigned char)text[len - 1]))] = '\0';
 }
 
-char *client_key_name(const char *prefix, const char *name)
+struct jsl_key_name jsl_key_name(const char *prefix, const char *name)
 {
-	jsl_autofree char *text = fold(name);
-	size_t room = CLIENT_KEY_NAME_MAX - strlen(prefix);
-	uint8_t hash[SHA256_DIGEST_LENGTH];
-	char digits[HASH_LEN];
+	size_t room = JSL_KEY_NAME_MAX - strlen(prefix);
+	char text[TEXT_MAX + 1], suffix[HASH_LEN + 1] = "";
+	struct jsl_key_name key = {""};
+	char *to;
 
-	assert(strlen(prefix) <= CLIENT_KEY_PREFIX_MAX);
+	assert(strlen(prefix) <= JSL_KEY_PREFIX_MAX);
+	fold(name, text);
 	if (*text == '\0')
-		return jsl_steal(&text);
-	if (client_is_key_name(text) && strlen(text) <= room)
-		return client_format("%s%s", prefix, text);
-	SHA256((const uint8_t *)text, strlen(text), hash);
-	jsl_hex(hash, HASH_BYTES, digits);
-	shorten(text, room - HASH_LEN);
-	return client_format("%s%s-%s", prefix, *text != '\0' ? text : "x", digits);
+		return key;
+	if (!jsl_is_key_name(text) || strlen(text) > room) {
+		uint8_t hash[SHA256_DIGEST_LENGTH];
+
+		SHA256((const uint8_t *)text, strlen(text), hash);
+		suffix[0] = '-';
+		jsl_hex(hash, HASH_BYTES, suffix + 1);
+		shorten(text, room - HASH_LEN);
+	}
+	to = stpcpy(key.text, prefix);
+	to = stpcpy(to, *text != '\0' ? text : "x");
+	stpcpy(to, suffix);
+	return key;
 }

@@ -114,11 +114,15 @@ char *client_csv_text(const char *text)
 	return cell;
 }
 
-/* Excel takes a file for UTF-8 only if it has a byte-order mark. */
-void client_csv_print_titles(const char *const *fields)
+void client_csv_print_mark(void)
 {
 	if (isatty(STDOUT_FILENO) != 1)
 		fputs(JSL_UTF8_BOM, stdout);
+}
+
+void client_csv_print_titles(const char *const *fields)
+{
+	client_csv_print_mark();
 	for (; *fields != NULL; fields++)
 		printf("%s%c", *fields, fields[1] != NULL ? ',' : '\n');
 }

@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Reads CSV; see csv.h. Such a file names neither its encoding nor its separator, so both
- * are found from its content. A row is an array of its line and its cells.
+ * are found from its content. Each cell is stored as two consecutive strings: its
+ * exact text, and that text with normalised white space.
  */
 
 #include "config.h"
 
+#include <errno.h>
 #include <string.h>
 #include <strings.h>
 
-#include "app/client/grading/csv.h"
-#include "app/client/input/text.h"
+#include "app/sheet/csv.h"
 #include "base/cleanup.h"
 #include "base/encoding.h"
+#include "base/line_ends.h"
 #include "base/utf8.h"
 #include "base/util.h"
 
@@ -21,27 +23,60 @@
 #define LEGACY_RUN_MAX 3 /* letters beyond ASCII in a row, as in Süßöl */
 #define SAVE_AS	       "save it as CSV in UTF-8"
 
+struct cell {
+	const char *exact, *tidy;
+};
+
+struct jsl_csv_row {
+	size_t line, width;
+	struct cell cells[];
+};
+
 struct reader {
-	char *at;
+	const char *at;
+	char *to; /* the next free byte for cells */
 	size_t line;
 	char separator;
 };
 
-size_t client_csv_line(const json_t *row)
+void jsl_csv_deinit(struct jsl_csv *csv)
 {
-	return (size_t)json_integer_value(json_array_get(row, 0));
+	for (size_t i = 0; i < csv->n_rows; i++)
+		free(csv->rows[i]);
+	free(csv->rows);
+	free(csv->cells);
 }
 
-size_t client_csv_width(const json_t *row)
+const struct jsl_csv_row *jsl_csv_row(const struct jsl_csv *csv, size_t index)
 {
-	return row != NULL ? json_array_size(row) - 1 : 0;
+	return index < csv->n_rows ? csv->rows[index] : NULL;
 }
 
-const char *client_csv_cell(const json_t *row, size_t column)
+size_t jsl_csv_line(const struct jsl_csv_row *row)
 {
-	const char *cell = json_string_value(json_array_get(row, column));
+	return row != NULL ? row->line : 0;
+}
 
-	return cell != NULL ? cell : "";
+size_t jsl_csv_width(const struct jsl_csv_row *row)
+{
+	return row != NULL ? row->width : 0;
+}
+
+static struct cell cell_at(const struct jsl_csv_row *row, size_t column)
+{
+	if (row == NULL || column == 0 || column > row->width)
+		return (struct cell){"", ""};
+	return row->cells[column - 1];
+}
+
+const char *jsl_csv_exact(const struct jsl_csv_row *row, size_t column)
+{
+	return cell_at(row, column).exact;
+}
+
+const char *jsl_csv_cell(const struct jsl_csv_row *row, size_t column)
+{
+	return cell_at(row, column).tidy;
 }
 
 /* ---- the encoding ---- */
@@ -67,24 +102,30 @@ static bool may_be_legacy(struct jsl_bytes data)
 	return true;
 }
 
+/* A text that cannot be converted stays as it is. */
+static void convert(struct jsl_bytes *text, const char *charset, char **ret_memory)
+{
+	char why[JSL_ENCODING_TEXT_MAX];
+	struct jsl_encoding e = {0};
+
+	(void)jsl_encoding_read(&e, text, (struct jsl_bytes){charset, strlen(charset)},
+				ret_memory, why);
+	jsl_encoding_deinit(&e);
+}
+
 /* Makes *@text UTF-8. It may then lie in *@ret_memory (given, or NULL). */
 static const char *decode(struct jsl_bytes *text, char **ret_memory,
 			  const char **ret_charset)
 {
-	char why[JSL_ENCODING_TEXT_MAX];
-	struct jsl_encoding e = {0};
 	size_t mark;
 	bool has_mark = jsl_encoding_mark(*text, &mark) != NULL;
 
 	if (begins_with(*text, "PK\3\4") || begins_with(*text, "\xd0\xcf\x11\xe0"))
 		return "the file is a workbook: " SAVE_AS;
-	*ret_memory = client_decode(text);
+	convert(text, "", ret_memory);
 	if (!jsl_utf8_is_valid(*text) && *ret_memory == NULL && !has_mark &&
 	    may_be_legacy(*text)) {
-		(void)jsl_encoding_read(&e, text,
-					(struct jsl_bytes){LEGACY, strlen(LEGACY)},
-					ret_memory, why);
-		jsl_encoding_deinit(&e);
+		convert(text, LEGACY, ret_memory);
 		*ret_charset = LEGACY;
 	}
 	if (!jsl_utf8_is_valid(*text))
@@ -148,12 +189,12 @@ static size_t blank_len(const char *at)
 	return *at == ' ' || *at == '\t' || *at == '\n';
 }
 
-/* The cell (given) for the text from @start to @end, which it changes. */
-static json_t *tidy(char *start, const char *end)
+/* Copies @text to @start with normalised white space. Returns the end of the copy. */
+static char *tidy(char *start, const char *text)
 {
 	char *to = start;
 
-	for (const char *at = start; at < end;) {
+	for (const char *at = text; *at != '\0';) {
 		size_t n = blank_len(at);
 
 		if (n == 0)
@@ -162,7 +203,7 @@ static json_t *tidy(char *start, const char *end)
 			*to++ = ' ';
 		at += n;
 	}
-	return json_stringn(start, (size_t)(to - start) - (to > start && to[-1] == ' '));
+	return to - (to > start && to[-1] == ' ');
 }
 
 static bool ends_cell(const struct reader *r)
@@ -176,7 +217,7 @@ static void skip_blanks(struct reader *r)
 		r->at++;
 }
 
-/* Moves the text between the quotes to @to. Returns its end; NULL if a quote is missing.
+/* Copies the text between the quotes to @to. Returns its end; NULL if a quote is missing.
  */
 static char *read_quoted(struct reader *r, char *to)
 {
@@ -196,65 +237,96 @@ static char *read_quoted(struct reader *r, char *to)
 	return r->line == first_line || ends_cell(r) ? to : NULL;
 }
 
-/* NULL if a quote is missing. The cell is given. */
-static json_t *read_cell(struct reader *r)
+/* False if a quote is missing. */
+static bool read_cell(struct reader *r, struct cell *ret_cell)
 {
-	char *start = r->at, *to = start;
+	const char *start = r->at;
+	char *to = r->to;
 
 	skip_blanks(r);
 	if (*r->at == '"')
 		to = read_quoted(r, to);
+	else
+		r->at = start;
 	if (to == NULL)
-		return NULL;
+		return false;
 	while (!ends_cell(r))
 		*to++ = *r->at++;
-	return tidy(start, to);
+	*to++ = '\0';
+	*ret_cell = (struct cell){.exact = r->to, .tidy = to};
+	r->to = tidy(to, ret_cell->exact);
+	*r->to++ = '\0';
+	return true;
 }
 
-static const char *read_row(struct reader *r, json_t *rows)
+static int add_row(struct jsl_csv *csv, size_t line, const struct cell *cells,
+		   size_t width)
 {
-	json_auto_t *row = json_pack("[I]", (json_int_t)r->line);
+	struct jsl_csv_row *row = malloc(sizeof(*row) + width * sizeof(*cells));
+
+	if (row == NULL)
+		return -ENOMEM;
+	row->line = line;
+	row->width = width;
+	memcpy(row->cells, cells, width * sizeof(*cells));
+	csv->rows[csv->n_rows++] = row;
+	csv->width = jsl_max(csv->width, width);
+	return 0;
+}
+
+static int read_row(struct reader *r, struct jsl_csv *csv,
+		    struct jsl_sheet_report *report)
+{
+	struct cell cells[JSL_CSV_COLUMNS_MAX];
+	size_t line = r->line, width = 0;
 	bool has_text = false;
 
 	for (;; r->at++) {
-		json_t *cell = read_cell(r);
-
-		if (cell == NULL)
-			return "the closing quote of a cell is missing";
-		has_text |= json_string_length(cell) > 0;
-		json_array_append_new(row, cell);
-		if (client_csv_width(row) > CLIENT_CSV_COLUMNS_MAX)
-			return "the row has more than 1000 cells: put each name into a "
-			       "row";
+		if (width == JSL_CSV_COLUMNS_MAX)
+			return jsl_sheet_refuse(report, line,
+						"the row has more than %d cells: put "
+						"each name into a row",
+						JSL_CSV_COLUMNS_MAX);
+		if (!read_cell(r, &cells[width]))
+			return jsl_sheet_refuse(report, line,
+						"the closing quote of a cell is missing");
+		has_text |= *cells[width++].tidy != '\0';
 		if (*r->at != r->separator)
 			break;
 	}
 	r->at += *r->at == '\n';
 	r->line++;
-	if (has_text)
-		json_array_append(rows, row);
-	return NULL;
+	if (!has_text)
+		return 0;
+	if (csv->n_rows == JSL_CSV_ROWS_MAX)
+		return jsl_sheet_refuse(report, 0,
+					"a list may have at most %d rows: split it",
+					JSL_CSV_ROWS_MAX);
+	return add_row(csv, line, cells, width);
 }
 
-const char *client_csv_parse(json_t *rows, struct jsl_bytes data,
-			     const char **ret_charset, size_t *ret_line)
+int jsl_csv_parse(struct jsl_csv *csv, struct jsl_bytes data,
+		  struct jsl_sheet_report *report)
 {
 	jsl_autofree char *memory = NULL;
 	jsl_autofree char *text = NULL;
-	struct reader r = {.line = 1};
-	const char *error;
+	const char *error = decode(&data, &memory, &csv->charset);
+	struct reader r;
+	int err = 0;
 
-	*ret_charset = NULL;
-	*ret_line = 0;
-	error = decode(&data, &memory, ret_charset);
 	if (error != NULL)
-		return error;
-	text = client_with_unix_lines(data);
-	r.at = text;
+		return jsl_sheet_refuse(report, 0, "%s", error);
+	text = malloc(data.len + 1);
+	/* The null byte of a cell takes the place of its separator. */
+	csv->cells = malloc(2 * (data.len + 1));
+	csv->rows = calloc(JSL_CSV_ROWS_MAX, sizeof(struct jsl_csv_row *));
+	if (text == NULL || csv->cells == NULL || csv->rows == NULL)
+		return -ENOMEM;
+	jsl_copy_with_unix_lines(data, text);
+	r = (struct reader){.at = text, .to = csv->cells, .line = 1};
 	find_separator(&r);
-	while (error == NULL && *r.at != '\0') {
-		*ret_line = r.line;
-		error = read_row(&r, rows);
-	}
-	return error;
+	csv->separator = r.separator;
+	while (err == 0 && *r.at != '\0')
+		err = read_row(&r, csv, report);
+	return err;
 }
