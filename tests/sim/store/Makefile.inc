@@ -8,7 +8,8 @@ store_sim = \
 	%D%/sim_node.c \
 	%D%/sim_programs.c \
 	%D%/sim_rpc.c
-store_ldadd = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.la $(LDADD)
+store_ldadd = lib/app/store/libjsl-store.la lib/app/store/backup/libjsl-backup.la $(LDADD) \
+	lib/base/libjsl-base.la
 
 sim_tests += %D%/test_sim_store
 %C%_test_sim_store_SOURCES = %D%/test_sim_store.c tests/sim/options.c $(store_sim)
