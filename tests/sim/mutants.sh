@@ -392,6 +392,12 @@ S33_ROOM|store_rows|0|a key's rows have a room
 S33_POOL|store_rows|0|all rows have a bound
 S33_OUTBOX|store_rows|0|unapplied rows count
 S33_CAPACITY|store_rows|0|a SUBMIT reserves its row
+S33_VERSIONS|store_rows|0|each version keeps its best attempt
+S33_FITS|store_rows|0|kept attempts fit their row's cost
+S48_KEPT|store_rows|0|a regraded attempt stays
+S48_LATE|store_rows|0|an older version's job is regraded
+S48_VERDICT|store_rows|0|only a verdict replaces a mark
+S48_ENDED|store_rows|0|a student cannot cancel a regrade
 W10_NEEDS|store_functions|0|a handler's run names its feature
 W10_GATEWAY|store_functions|0|an old gateway stores no handler
 W1_REPLY|store|3000|a change waits for the gateways

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The rows of private tasks (S33). The simulator adds the faults. */
+/* The rows of private tasks (S33) and their regrades (S48). The simulator adds the
+ * faults. */
 
 #include "config.h"
 
@@ -23,15 +24,20 @@ static void store_task(const char *name)
 	EXPECT(sim_draft_task("teacher", name, CASES), OK);
 }
 
-static void begin_class(uint64_t max_bytes)
+static void start_class(void)
 {
-	sim_init(1);
-	sim.max_bytes = max_bytes != 0 ? max_bytes : sim.max_bytes;
 	start();
 	make_key("teacher", 10);
 	make_key("ann", 10);
 	make_key("bob", 10);
 	store_task(TASK);
+}
+
+static void begin_class(uint64_t max_bytes)
+{
+	sim_init(1);
+	sim.max_bytes = max_bytes != 0 ? max_bytes : sim.max_bytes;
+	start_class();
 }
 
 /* A solution that passes @ok cases in @ms each. Its source has @pad blanks at its end. */
@@ -445,7 +451,7 @@ START_TEST(a_snapshot_has_the_rows_and_shares_their_requests)
 	ck_assert_uint_eq(sim_hash(jsl_store_bytes(again)), sim_state_hash(sim_leader()));
 	ck_assert_uint_eq(jsl_state_bytes(&st), jsl_state_bytes(state()));
 	stored = jsl_state_job(&st, (ProtobufCBinaryData){sizeof(id), id.bytes});
-	ck_assert_ptr_eq(jsl_rows_find(&st, TASK, stored->job->owner)->request,
+	ck_assert_ptr_eq(jsl_rows_find(&st, TASK, stored->job->owner)->kept.of[0].request,
 			 stored->request);
 	jsl_state_deinit(&st);
 	finish();
@@ -455,18 +461,19 @@ END_TEST
 /* Restores the leader's state with @meta and @request in place of its only row. */
 static int restore_with(Store__Row meta, const char *request)
 {
-	struct jsl_state_row *row = jsl_order_at(&state()->rows, 0), kept = *row;
+	struct jsl_state_row *row = jsl_order_at(&state()->rows, 0), saved = *row;
 	jsl_autounref struct jsl_blob *snapshot = NULL;
 	struct jsl_restored restored = {0};
 	int r;
 
 	row->packed = jsl_store_pack(&meta.base);
-	row->request = request != NULL ? jsl_blob_new(request, strlen(request))
-				       : jsl_blob_ref(kept.request);
+	row->kept.of[0].request = request != NULL
+					  ? jsl_blob_new(request, strlen(request))
+					  : jsl_blob_ref(saved.kept.of[0].request);
 	snapshot = jsl_state_save(state());
 	jsl_blob_unref(row->packed);
-	jsl_blob_unref(row->request);
-	*row = kept;
+	jsl_blob_unref(row->kept.of[0].request);
+	*row = saved;
 	r = jsl_store_restore(jsl_store_bytes(snapshot), 1, 1, &restored);
 	jsl_blob_unref(restored.snapshot);
 	return r;
@@ -483,26 +490,304 @@ static int restore_with(Store__Row meta, const char *request)
 START_TEST(a_restore_refuses_a_damaged_row)
 {
 	const struct jsl_state_row *row;
-	Store__Attempt short_id;
+	Store__Row good;
+	Store__Attempt short_id, flagged;
 	uint64_t cost;
 
 	begin_class(0);
 	graded("ann", 2);
 	row = jsl_order_at(&state()->rows, 0);
-	cost = row->meta->cost;
-	short_id = *row->meta->best;
+	good = *row->meta;
+	good.best = row->kept.of[0].meta;
+	cost = good.cost;
+	short_id = *good.best;
 	short_id.id.len--;
-	REFUSES(row->meta, function, (char *)"mus");
-	REFUSES(row->meta, owner, 99);
-	REFUSES(row->meta, first_job, 99);
-	REFUSES(row->meta, attempts, 0);
-	REFUSES(row->meta, best, NULL);
-	REFUSES(row->meta, best, &short_id);
-	REFUSES(row->meta, cost, cost + 1);
+	flagged = *good.best;
+	JSL_STORE_SET(&flagged, regrading, true);
+	REFUSES(&good, best, &flagged);
+	REFUSES(&good, function, (char *)"mus");
+	REFUSES(&good, owner, 99);
+	REFUSES(&good, first_job, 99);
+	REFUSES(&good, attempts, 0);
+	REFUSES(&good, best, NULL);
+	REFUSES(&good, best, &short_id);
+	REFUSES(&good, cost, cost + 1);
 	submit(padded("ann", TASK, 1, FOREVER, 100));
-	REFUSES(row->meta, cost, cost);
-	ck_assert_int_eq(restore_with(*row->meta, "\377"), JSL_E_CORRUPT);
-	ck_assert_int_eq(restore_with(*row->meta, NULL), 0);
+	good.cost = row->meta->cost;
+	REFUSES(&good, cost, cost);
+	ck_assert_int_eq(restore_with(good, "\377"), JSL_E_CORRUPT);
+	ck_assert_int_eq(restore_with(good, NULL), 0);
+	finish();
+}
+END_TEST
+
+/* ---- regrades ---- */
+
+static void invert_task(void)
+{
+	EXPECT(sim_draft_inverse_task("teacher", TASK, CASES), OK);
+}
+
+static const Store__RowView *row_of(const char *key)
+{
+	return rows_for(key)->rows[0];
+}
+
+/* Returns the number of affected rows. */
+static uint64_t start_regrade(void)
+{
+	const Store__RpcReply *a = sim_await(named(KIND(REGRADE), "teacher", TASK), 0);
+
+	ck_assert_msg(a->code == CODE(OK), "%s", a->detail);
+	return a->row_totals->regrading;
+}
+
+/* Starts the regrade of one slow attempt, and returns its job. */
+static struct jsl_queue_id start_regrade_job(void)
+{
+	const struct jsl_state_job *stored;
+
+	start_regrade();
+	PASS(200);
+	ck_assert_uint_eq(state()->unfinished.n, 1);
+	stored = jsl_order_at(&state()->unfinished, 0);
+	return jsl_store_job_id(stored->job->id.data);
+}
+
+static void await_regrade(uint64_t outdated)
+{
+	for (int i = 0; rows_for(NULL)->row_totals->regrading > 0; i++) {
+		ck_assert_int_lt(i, 1000);
+		PASS(500);
+	}
+	ck_assert_uint_eq(rows_for(NULL)->row_totals->outdated, outdated);
+}
+
+static void regrade(void)
+{
+	start_regrade();
+	await_regrade(0);
+}
+
+START_TEST(a_regrade_finds_the_solution_that_a_wrong_test_rejected)
+{
+	const Store__RowView *row;
+	struct sim_draft *d;
+	uint64_t created;
+
+	begin_class(0);
+	graded("ann", CASES);
+	graded("ann", 2);
+	d = padded("ann", TASK, 1, 10, 0);
+	d->request.label = (char *)"right";
+	JSL_STORE_SET(&d->request, version, 1);
+	created = ended(submit(d))->job->created;
+	invert_task();
+	ck_assert(row_of("ann")->outdated);
+	regrade();
+	row = row_of("ann");
+	ck_assert_uint_eq(row->best->ok, CASES - 1);
+	ck_assert_uint_eq(row->best->version, 2);
+	ck_assert_uint_eq(row->best->created, created);
+	ck_assert_str_eq(row->best->label, "right");
+	ck_assert_uint_eq(row->attempts, 3);
+	ck_assert_ptr_null(row->latest);
+	finish();
+}
+END_TEST
+
+START_TEST(a_wrong_correction_loses_no_submission)
+{
+	begin_class(0);
+	graded("ann", CASES);
+	graded("ann", 0);
+	invert_task();
+	regrade();
+	graded("ann", 1);
+	store_task(TASK);
+	regrade();
+	ck_assert_uint_eq(row_of("ann")->best->ok, CASES);
+	ck_assert_uint_eq(row_of("ann")->latest->ok, 1);
+	finish();
+}
+END_TEST
+
+START_TEST(an_inflated_mark_displaces_no_solution_of_a_newer_version)
+{
+	begin_class(0);
+	for (size_t i = 0; i < JSL_ATTEMPTS_MAX; i++) {
+		EXPECT(sim_draft_task("teacher", TASK, CASES + i), OK);
+		graded("ann", CASES);
+	}
+	invert_task();
+	graded("ann", 1);
+	graded("ann", CASES);
+	regrade();
+	ck_assert_uint_eq(row_of("ann")->best->ok, CASES - 1);
+	finish();
+}
+END_TEST
+
+START_TEST(a_full_quota_keeps_the_best_and_protects_an_outdated_row)
+{
+	begin_class(SMALL);
+	ended(submit(padded("ann", TASK, 2, 10, 6000)));
+	ended(submit(padded("ann", TASK, 1, 10, 6000)));
+	ck_assert_ptr_null(row_of("ann")->latest);
+	invert_task();
+	EXPECT(padded("ann", TASK, 1, 10, 6000), QUOTA);
+	regrade();
+	ended(submit(padded("ann", TASK, 1, 10, 6000)));
+	ck_assert_uint_eq(row_of("ann")->best->ok, CASES - 1);
+	finish();
+}
+END_TEST
+
+START_TEST(a_regrade_covers_running_jobs_of_older_versions)
+{
+	begin_class(0);
+	ended(hand_in("ann", 1, 2000));
+	start_regrade();
+	hand_in("bob", 0, 2000);
+	invert_task();
+	ck_assert_uint_eq(start_regrade(), 2);
+	await_regrade(0);
+	ck_assert_uint_eq(row_of("ann")->best->ok, CASES - 1);
+	ck_assert_uint_eq(row_of("bob")->best->ok, CASES);
+	finish();
+}
+END_TEST
+
+START_TEST(a_regrade_continues_after_a_restart_and_judges_each_attempt_once)
+{
+	enum { STUDENTS = 20 };
+	struct sim_draft *d;
+	struct jsl_state st;
+	char key[16];
+
+	begin_class(0);
+	for (int i = 0; i < STUDENTS; i++) {
+		snprintf(key, sizeof(key), "%d", i);
+		make_key(key, 10);
+		ended(hand_in(key, 1, 300));
+		graded(key, 0);
+	}
+	EXPECT(named(KIND(DELETE_KEY), NULL, key), OK);
+	invert_task();
+	d = sim_draft_key("teacher");
+	JSL_STORE_SET(&d->key, per_minute, 1);
+	EXPECT(d, OK);
+	ck_assert_uint_eq(start_regrade(), STUDENTS);
+	PASS(200);
+	ck_assert_uint_eq(state()->unfinished.n, 4);
+	ck_assert_int_eq(reload(&st), 0);
+	jsl_state_check(&st);
+	ck_assert_uint_eq(jsl_rows_totals(&st, TASK).regrading, STUDENTS);
+	jsl_state_deinit(&st);
+	restart_all();
+	await_regrade(0);
+	ck_assert_uint_eq(jsl_state_key_named(state(), "teacher")->jobs.by_number.n,
+			  2 * (size_t)STUDENTS);
+	run("teacher", "10 1 x");
+	finish();
+}
+END_TEST
+
+START_TEST(only_the_teacher_cancels_a_regrade_and_the_mark_stays)
+{
+	struct jsl_queue_id old, id;
+
+	begin_class(0);
+	ended(old = hand_in("ann", 2, 2000));
+	invert_task();
+	EXPECT(named(KIND(REGRADE), "ann", TASK), FORBIDDEN);
+	id = start_regrade_job();
+	EXPECT(about(KIND(CANCEL), "ann", id), NOT_FOUND);
+	EXPECT(about(KIND(CANCEL), "teacher", id), OK);
+	await_regrade(1);
+	expect_row("ann", 1, 2, old);
+	ended(id = start_regrade_job());
+	expect_row("ann", 1, 1, id);
+	ck_assert(sim_await(about(KIND(JOB), "ann", id), 0)->jobs[0]->cases[0]->hidden);
+	EXPECT(about(KIND(JOB), "bob", id), NOT_FOUND);
+	EXPECT(about(KIND(DELETE), "ann", id), FORBIDDEN);
+	finish();
+}
+END_TEST
+
+START_TEST(a_regrade_ends_when_the_function_is_no_task_any_more)
+{
+	begin_class(0);
+	ended(hand_in("ann", 2, 2000));
+	graded("ann", 1);
+	start_regrade_job();
+	EXPECT(named(KIND(PUT_FUNCTION), "teacher", TASK), OK);
+	await_regrade(1);
+	EXPECT(named(KIND(REGRADE), "teacher", TASK), BAD_REQUEST);
+	ck_assert_uint_eq(row_of("ann")->latest->ok, 1);
+	finish();
+}
+END_TEST
+
+START_TEST(the_regrade_of_a_deleted_task_counts_for_no_successor)
+{
+	struct jsl_queue_id old, new;
+
+	begin_class(0);
+	ended(hand_in("ann", CASES, 2000));
+	old = start_regrade_job();
+	EXPECT(named(KIND(DELETE_FUNCTION), "teacher", TASK), OK);
+	store_task(TASK);
+	new = graded("ann", 1);
+	ended(old);
+	expect_row("ann", 1, 1, new);
+	finish();
+}
+END_TEST
+
+START_TEST(a_regrade_waits_for_free_space)
+{
+	struct jsl_queue_id large;
+
+	begin_class(SMALL);
+	ended(submit(padded("ann", TASK, 1, 10, 6000)));
+	invert_task();
+	large = submit(padded("teacher", TASK, 1, FOREVER, 120000));
+	start_regrade();
+	PASS(5000);
+	ck_assert(row_of("ann")->regrading);
+	EXPECT(about(KIND(CANCEL), "teacher", large), OK);
+	await_regrade(0);
+	finish();
+}
+END_TEST
+
+START_TEST(an_administrator_regrades_the_task_of_a_deleted_key)
+{
+	begin_class(0);
+	graded("ann", 1);
+	invert_task();
+	EXPECT(named(KIND(DELETE_KEY), NULL, "teacher"), OK);
+	EXPECT(named(KIND(REGRADE), NULL, TASK), OK);
+	await_regrade(0);
+	finish();
+}
+END_TEST
+
+START_TEST(rows_of_format_2_keep_one_attempt_and_are_regraded_after_the_upgrade)
+{
+	sim_init(1);
+	sim.format = JSL_STORE_FORMAT_0_3;
+	start_class();
+	hand_in("ann", 1, 2000);
+	hand_in("ann", 0, 10);
+	ended(submit(padded("ann", TASK, 0, 3000, 5000)));
+	ck_assert_ptr_null(row_of("ann")->latest);
+	invert_task();
+	EXPECT(named(KIND(REGRADE), "teacher", TASK), UPGRADING);
+	sim.format = JSL_STORE_FORMAT_0_4;
+	regrade();
+	ck_assert_uint_eq(row_of("ann")->best->ok, CASES - 1);
 	finish();
 }
 END_TEST
@@ -517,4 +802,16 @@ SUITE_MAIN("store_rows", a_row_has_the_job_with_the_most_ok_cases,
 	   rows_on_their_way_to_the_disks_count,
 	   all_rows_leave_room_for_functions_and_jobs, a_class_fits_the_defaults,
 	   a_snapshot_has_the_rows_and_shares_their_requests,
-	   a_restore_refuses_a_damaged_row)
+	   a_restore_refuses_a_damaged_row,
+	   a_regrade_finds_the_solution_that_a_wrong_test_rejected,
+	   a_wrong_correction_loses_no_submission,
+	   an_inflated_mark_displaces_no_solution_of_a_newer_version,
+	   a_full_quota_keeps_the_best_and_protects_an_outdated_row,
+	   a_regrade_covers_running_jobs_of_older_versions,
+	   a_regrade_continues_after_a_restart_and_judges_each_attempt_once,
+	   only_the_teacher_cancels_a_regrade_and_the_mark_stays,
+	   a_regrade_ends_when_the_function_is_no_task_any_more,
+	   the_regrade_of_a_deleted_task_counts_for_no_successor,
+	   a_regrade_waits_for_free_space,
+	   an_administrator_regrades_the_task_of_a_deleted_key,
+	   rows_of_format_2_keep_one_attempt_and_are_regraded_after_the_upgrade)

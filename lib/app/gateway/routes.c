@@ -81,6 +81,8 @@ const struct jsl_route jsl_routes[] = {
 	 .api = jsl_api_function_history},
 	{JSL_HTTP_GET, "/functions/{name}/results", JSL_HTTP_KEYS,
 	 .api = jsl_api_results},
+	{JSL_HTTP_POST, "/functions/{name}/regrade", JSL_HTTP_KEYS,
+	 .api = jsl_api_regrade},
 	{JSL_HTTP_DELETE, "/functions/{name}", JSL_HTTP_KEYS,
 	 .api = jsl_api_delete_function},
 	{JSL_HTTP_GET, ALIASES, JSL_HTTP_KEYS, .api = jsl_api_aliases},

@@ -24,6 +24,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/api/lists.c %D%/api/lists.h \
 	%D%/api/merges.c %D%/api/merges.h \
 	%D%/api/owners.c %D%/api/owners.h \
+	%D%/api/regrades.c %D%/api/regrades.h \
 	%D%/api/releases.c %D%/api/releases.h \
 	%D%/api/replies.c %D%/api/replies.h \
 	%D%/api/rollout_views.c %D%/api/rollout_views.h \
@@ -80,6 +81,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/sizes.c %D%/model/sizes.h \
 	%D%/objects/aliases.c %D%/objects/aliases.h \
 	%D%/objects/api_keys.c %D%/objects/api_keys.h \
+	%D%/objects/attempts.c %D%/objects/attempts.h \
 	%D%/objects/changes.c %D%/objects/changes.h \
 	%D%/objects/collected.c %D%/objects/collected.h \
 	%D%/objects/holds.c %D%/objects/holds.h \

@@ -4,6 +4,7 @@
 #include <assert.h>
 
 #include "app/store/api/dispatch.h"
+#include "app/store/api/regrades.h"
 #include "app/store/api/replies.h"
 #include "app/store/api/ticks.h"
 #include "app/store/leader/capacity.h"
@@ -231,6 +232,7 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 	jsl_store__publish(s, e);
 	jsl_store__rollouts_applied(s, e);
 	jsl_store__ticks_applied(s, e);
+	jsl_store__regrades_applied(s, e);
 	jsl_store__problems_applied(s, e);
 	if (context.account != NULL) { /* the SUBMIT has counted as a task until now */
 		context.account->n_waiting--;
@@ -310,6 +312,7 @@ void jsl_store__session_advance(struct jsl_store *s)
 		jsl_store__runs_advance(s);
 	} while (s->error == 0 && !jsl_list_empty(&s->session.rpcs.woken));
 	jsl_store__ticks_advance(s);
+	jsl_store__regrades_advance(s);
 	jsl_store__sweep(s);
 	jsl_store__files_advance(s);
 	jsl_store__file_health_advance(s);
@@ -324,7 +327,7 @@ uint64_t jsl_store__session_due(const struct jsl_store *s)
 	if (s->session.number == 0 || s->error != 0)
 		return UINT64_MAX;
 	at = jsl_min(jsl_store__runs_due(s), jsl_store__sweep_due(s));
-	at = jsl_min(at, jsl_store__problems_due(s));
+	at = jsl_min(at, jsl_min(jsl_store__problems_due(s), jsl_store__regrades_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__file_health_due(s), jsl_store__ticks_due(s)));
 	return jsl_min(at, jsl_min(jsl_store__files_due(s), jsl_store__rollouts_due(s)));

@@ -3,14 +3,14 @@
 """usage: results.py [TEST...]
 
 Students send real programs to private tasks, and GET /functions/NAME/results shows their rows
-(S33).
+(S33), also after a regrade (S48).
 """
 
 import unittest
 from typing import Any
 
 from api_client import Client
-from fixture import DevCluster
+from fixture import DevCluster, wait_for
 
 cluster = DevCluster().start()
 api = Client(cluster.gateway.http)
@@ -36,16 +36,23 @@ class Rows(unittest.TestCase):
     def test_a_row_has_the_best_job(self) -> None:
         store("echo", cases=CASES)
         ann, bob = api.new_key("ann"), api.new_key("bob")
-        self.assertEqual(page(teacher, "echo"), {"results": [], "next": None})
+        self.assertEqual(page(teacher, "echo"), {"results": [], "next": None, "version": 1,
+                                                 "total": 0, "outdated": 0, "regrading": 0})
         hand_in(bob, "echo", source=BROKEN)
         sources = [{"name": "A.java", "text": HALF + " // é"}]
         best = hand_in(ann, "echo", sources=sources, label="=first")
-        hand_in(ann, "echo", source=HALF)
+        last = hand_in(ann, "echo", source=HALF)
         api.expect(204, "DELETE", "/jobs/" + best["id"])
         row = {"key": "ann", "attempts": 2, "status": "wrong_answer", "ok": 1, "cases": 2,
                "job": best["id"], "label": "=first", "version": 1, "submitted": best["created"]}
-        self.assertEqual(page(ann, "echo")["results"], [{**row, "sources": sources}])
-        self.assertEqual(page(teacher, "echo", "key=ann&sources=false")["results"], [row])
+        latest = {"status": "wrong_answer", "ok": 1, "cases": 2, "job": last["id"], "label": None,
+                  "version": 1, "submitted": last["created"]}
+        self.assertEqual(page(ann, "echo")["results"], [
+            {**row, "sources": sources,
+             "latest": {**latest, "sources": [{"name": None, "text": HALF}]}}])
+        self.assertEqual([page(key, "echo", "limit=1")["total"] for key in (ann, teacher)], [1, 2])
+        self.assertEqual(page(teacher, "echo", "key=ann&sources=false")["results"],
+                         [{**row, "latest": latest}])
         self.assertEqual(page(teacher, "echo", "key=nobody")["results"], [])
         api.expect(403, "GET", "/functions/echo/results?key=ann", **bob)
         own, = page(bob, "echo")["results"]
@@ -75,6 +82,26 @@ class Rows(unittest.TestCase):
             hand_in(key, "driven", source=f"class B {{ static int N = {number}; }}")
             row, = page(key, "driven")["results"]
             self.assertEqual((row["status"], row["ok"], row["cases"]), score)
+
+    def test_a_regrade_corrects_the_marks_of_a_closed_task(self) -> None:
+        store("fixed", cases=[{**case, "expected": "1"} for case in CASES])
+        key, path = api.new_key("lea"), "/functions/fixed/regrade"
+        hand_in(key, "fixed", source=HALF)
+        right = hand_in(key, "fixed", source=RIGHT)
+        store("fixed", cases=CASES, access="owner", deadline="2020-01-01T00:00:00Z")
+        self.assertTrue(page(teacher, "fixed")["results"][0]["outdated"])
+        api.expect(403, "POST", path, **key)
+        api.expect(400, "POST", path + "?key=lea", **teacher)
+        api.expect(400, "POST", path, {"key": "lea"}, **teacher)
+        self.assertEqual(api.expect(202, "POST", path, **teacher), {"version": 2, "regrading": 1})
+        wait_for("the regrade", lambda: page(teacher, "fixed")["regrading"] == 0)
+        row, = page(key, "fixed", "sources=false")["results"]
+        job = "/jobs/" + row.pop("job")
+        self.assertEqual(row, {"key": "lea", "attempts": 2, "status": "ok", "ok": 2, "cases": 2,
+                               "label": None, "version": 2, "submitted": right["created"]})
+        self.assertTrue(api.expect(200, "GET", job, **teacher)["regrade"])
+        self.assertEqual(api.expect(200, "GET", job, **key)["cases"],
+                         [{"status": "ok", "hidden": True}] * 2)
 
     def test_bad_input_is_named(self) -> None:
         api.expect(201, "PUT", "/functions/open", {"cases": CASES})

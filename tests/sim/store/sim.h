@@ -262,6 +262,8 @@ struct sim_draft *sim_draft_alias(const char *key, const char *name, const char 
 				  uint64_t version);
 /* A private task without a solution, whose @n cases each expect one line. */
 struct sim_draft *sim_draft_task(const char *key, const char *name, size_t n);
+/* A graded program passes exactly the cases of this task that it fails in that one. */
+struct sim_draft *sim_draft_inverse_task(const char *key, const char *name, size_t n);
 struct sim_draft *sim_draft_transfer(const char *name, const char *owner);
 struct sim_draft *sim_draft_key(const char *name);
 void sim_add_case(struct sim_draft *d, const char *input, const char *expected);

@@ -129,6 +129,15 @@ struct sim_draft *sim_draft_task(const char *key, const char *name, size_t n)
 	return d;
 }
 
+struct sim_draft *sim_draft_inverse_task(const char *key, const char *name, size_t n)
+{
+	struct sim_draft *d = sim_draft_task(key, name, 0);
+
+	for (size_t i = 0; i < n; i++)
+		sim_add_case(d, "1 1 " SIM_UNTRACKED, "");
+	return d;
+}
+
 struct sim_draft *sim_draft_transfer(const char *name, const char *owner)
 {
 	struct sim_draft *d = sim_draft(KIND(DEPLOY), NULL);

@@ -18,6 +18,7 @@ static struct job {
 	struct sim_line line;
 	const char *key;
 	char source[32];
+	unsigned passes; /* cases of the first version */
 	uint64_t from;
 	bool cancels, deletes;
 	enum { NEW, ACCEPTED, ENDED } stage;
@@ -29,7 +30,8 @@ static struct job {
 
 static struct {
 	struct sim_line line;
-	bool has_task;
+	bool has_task, regrades;
+	enum { CORRECTING, REQUESTING, POLLING, REGRADED } stage;
 } teacher;
 
 /* ---- jobs ---- */
@@ -85,19 +87,20 @@ static struct sim_draft *draft_for(struct job *j)
 
 static void draw_jobs(void)
 {
-	uint64_t from = sim.now;
+	/* A regrade should begin while there are still faults. */
+	uint64_t from = sim.now, pause_max = teacher.regrades ? MS(1000) : MS(10000);
 
 	for (size_t i = 0; i < JOBS; i++) {
 		struct job *j = &jobs[i];
 
-		from += sim_between(0, 2) == 0 ? sim_between(0, MS(10000)) : 0;
+		from += sim_between(0, 2) == 0 ? sim_between(0, pause_max) : 0;
 		*j = (struct job){.key = keys[i % JSL_COUNT(keys)],
 				  .from = from,
 				  .cancels = sim_between(0, 3) == 0,
 				  .deletes = sim_between(0, 1) == 0};
-		snprintf(j->source, sizeof(j->source), "graded %u %u %zu",
-			 (unsigned)sim_between(0, CASES), (unsigned)sim_between(0, 800),
-			 i);
+		j->passes = (unsigned)sim_between(0, CASES);
+		snprintf(j->source, sizeof(j->source), "graded %u %u %zu", j->passes,
+			 (unsigned)sim_between(0, 800), i);
 	}
 }
 
@@ -106,6 +109,7 @@ static void on_stored(void *arg, const Store__RpcReply *a)
 	(void)arg;
 	teacher.line.gateway = NULL;
 	teacher.has_task = a->code == STORE__CODE__OK;
+	teacher.regrades = sim.format >= JSL_STORE_FORMAT_0_4 && sim_between(0, 1) == 0;
 	if (teacher.has_task)
 		draw_jobs();
 }
@@ -134,6 +138,34 @@ static void transfer_task(void)
 			 on_transferred, NULL);
 }
 
+static void on_regrade_step(void *arg, const Store__RpcReply *a)
+{
+	(void)arg;
+	teacher.line.gateway = NULL;
+	if (a->code == STORE__CODE__OK &&
+	    (teacher.stage != POLLING || a->row_totals->regrading == 0))
+		teacher.stage++;
+}
+
+/* Returns true when the regrade has ended. */
+static bool regrade(void)
+{
+	struct sim_draft *d;
+
+	if (teacher.stage == REGRADED || !sim_take_line(&teacher.line))
+		return teacher.stage == REGRADED;
+	if (teacher.stage == CORRECTING) {
+		d = sim_draft_inverse_task(NULL, NAME, CASES);
+		d->request.owner = (char *)JSL_STORE_ADMIN_NAME;
+	} else {
+		d = sim_draft(teacher.stage == REQUESTING ? KIND(REGRADE) : KIND(ROWS),
+			      NULL);
+		d->rpc.name = (char *)NAME;
+	}
+	sim_send(teacher.line.gateway, d, 0, on_regrade_step, NULL);
+	return false;
+}
+
 bool students_act(uint64_t listed)
 {
 	bool done = true;
@@ -151,9 +183,9 @@ bool students_act(uint64_t listed)
 			sim_send(j->line.gateway, draft_for(j),
 				 j->stage == ACCEPTED ? MS(2000) : 0, on_job, j);
 	}
-	if (!done)
+	if (!done || teacher.stage == POLLING)
 		transfer_task();
-	return done;
+	return done && (!teacher.regrades || regrade());
 }
 
 /* ---- the rows ---- */
@@ -163,15 +195,18 @@ static bool is_of(const Store__RowView *row, const struct job *j)
 	jsl_autorelease Store__Request *request =
 		jsl_store_unpack(&store__request__descriptor, row->request);
 
+	if (!jsl_store_same(request->sources->of[0]->text, sim_text(j->source)))
+		return false;
+	if (teacher.regrades)
+		return !row->outdated && row->best->ok == CASES - j->passes;
 	return row->best->ok == j->ok &&
-	       memcmp(row->best->id.data, j->id, sizeof(j->id)) == 0 &&
-	       jsl_store_same(request->sources->of[0]->text, sim_text(j->source));
+	       memcmp(row->best->id.data, j->id, sizeof(j->id)) == 0;
 }
 
 static void check_row(const char *key)
 {
 	struct sim_draft *d = sim_draft(KIND(ROWS), key);
-	const struct job *best = NULL;
+	const struct job *best = NULL, *latest = NULL;
 	const Store__RpcReply *a;
 	uint64_t attempts = 0;
 
@@ -182,7 +217,11 @@ static void check_row(const char *key)
 		if (best == NULL || j->ok > best->ok ||
 		    (j->ok == best->ok && j->number < best->number))
 			best = j;
+		if (latest == NULL || j->number > latest->number)
+			latest = j;
 	}
+	if (teacher.regrades && best != NULL && latest->passes < best->passes)
+		best = latest;
 	d->rpc.name = (char *)NAME;
 	a = sim_await(d, 0);
 	if (a->code != STORE__CODE__OK || a->n_rows != (best != NULL))

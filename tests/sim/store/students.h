@@ -6,6 +6,7 @@
  * Clients of test_sim_store.c (S33). An administrator stores a private task. The keys
  * "one" and "two" submit overlapping jobs to it, and cancel some. The administrator reads
  * each ended job, and deletes some. The rows must agree with those jobs (T19).
+ * In some seeds the administrator then inverts the cases, and regrades the task (S48).
  */
 
 #include <stdbool.h>

@@ -177,6 +177,9 @@ static struct audit describe(const Store__RpcRequest *q)
 				      .fields = settings_of(q->request)};
 	case JSL_STORE_RPC(DELETE_FUNCTION):
 		return (struct audit){.subject = "function", .verb = "deleted"};
+	case JSL_STORE_RPC(REGRADE):
+		return (struct audit){.subject = "regrade of the task",
+				      .verb = "started"};
 	case JSL_STORE_RPC(PUT_ALIAS):
 		fields = json_pack("{s:o}", "version", jsl_json_integer(q->version));
 		return (struct audit){.subject = "alias",

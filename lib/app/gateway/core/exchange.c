@@ -260,7 +260,7 @@ struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,
 	if (jsl_http_is_stranger(x->req))
 		JSL_STORE_SET(&q, api_key_hash, ((ProtobufCBinaryData){0}));
 	if (q.has_request || q.kind == JSL_STORE_RPC(PUT_ALIAS) ||
-	    q.kind == JSL_STORE_RPC(ROLLBACK)) {
+	    q.kind == JSL_STORE_RPC(ROLLBACK) || q.kind == JSL_STORE_RPC(REGRADE)) {
 		if (RAND_bytes(x->id, JSL_STORE_ID_RANDOM_LEN) != 1)
 			return NULL;
 		JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));

@@ -172,6 +172,7 @@ static json_t *job_json(const struct jsl_outcome *whole, unsigned int flags)
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	set_if(&o, "task", job->has_teacher);
 	set_if(&o, "try", job->is_try);
+	set_if(&o, "regrade", job->regrades != NULL);
 	set_if(&o, "stored_solution", job->stored_solution);
 	set_if(&o, "own_cases", job->own_cases);
 	jsl_json_set(&o, "priority", json_integer(job->priority));
@@ -389,25 +390,40 @@ static json_t *sources_json(ProtobufCBinaryData packed)
 	return array;
 }
 
+/* @request is NULL if the reader wants no sources. */
+static void set_attempt(json_t **o, const Store__Attempt *a,
+			const ProtobufCBinaryData *request)
+{
+	char id[JSL_OUTCOME_ID_MAX];
+
+	jsl_hex(a->id.data, JSL_STORE_ID_LEN, id);
+	jsl_json_set(o, "status", json_string(jsl_store_status_str(a->status)));
+	jsl_json_set(o, "ok", jsl_json_integer(a->ok));
+	jsl_json_set(o, "cases", jsl_json_integer(a->cases));
+	jsl_json_set(o, "job", json_string(id));
+	jsl_json_set(o, "label", text_or_null(a->label));
+	jsl_json_set(o, "version", jsl_json_integer(a->version));
+	jsl_json_set(o, "submitted", jsl_render_time(a->created));
+	if (request != NULL)
+		jsl_json_set(o, "sources", sources_json(*request));
+}
+
 json_t *jsl_render_row(const Store__RowView *row)
 {
-	const Store__Attempt *best = row->best;
-	char id[JSL_OUTCOME_ID_MAX];
-	json_t *o = json_object();
+	json_t *o = json_object(), *latest;
 
-	jsl_hex(best->id.data, JSL_STORE_ID_LEN, id);
 	jsl_json_set(&o, "key", jsl_json_text(row->key_name));
 	set_if(&o, "key_deleted", row->key_deleted);
 	jsl_json_set(&o, "attempts", jsl_json_integer(row->attempts));
-	jsl_json_set(&o, "status", json_string(jsl_store_status_str(best->status)));
-	jsl_json_set(&o, "ok", jsl_json_integer(best->ok));
-	jsl_json_set(&o, "cases", jsl_json_integer(best->cases));
-	jsl_json_set(&o, "job", json_string(id));
-	jsl_json_set(&o, "label", text_or_null(best->label));
-	jsl_json_set(&o, "version", jsl_json_integer(best->version));
-	jsl_json_set(&o, "submitted", jsl_render_time(best->created));
-	if (row->has_request)
-		jsl_json_set(&o, "sources", sources_json(row->request));
+	set_attempt(&o, row->best, row->has_request ? &row->request : NULL);
+	set_if(&o, "outdated", row->outdated);
+	set_if(&o, "regrading", row->regrading);
+	if (row->latest == NULL)
+		return o;
+	latest = json_object();
+	set_attempt(&latest, row->latest,
+		    row->has_latest_request ? &row->latest_request : NULL);
+	jsl_json_set(&o, "latest", latest);
 	return o;
 }
 

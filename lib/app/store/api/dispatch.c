@@ -12,6 +12,7 @@
 #include "app/store/api/keys.h"
 #include "app/store/api/lists.h"
 #include "app/store/api/owners.h"
+#include "app/store/api/regrades.h"
 #include "app/store/api/replies.h"
 #include "app/store/api/rollout_views.h"
 #include "app/store/api/rows.h"
@@ -44,6 +45,7 @@ static void (*const handlers[])(struct jsl_store *s, struct jsl_store_waiter *w)
 	[JSL_STORE_RPC(PUT_ALIAS)] = jsl_store__serve_put_alias,
 	[JSL_STORE_RPC(DELETE_ALIAS)] = jsl_store__serve_delete_alias,
 	[JSL_STORE_RPC(ROWS)] = jsl_store__serve_rows,
+	[JSL_STORE_RPC(REGRADE)] = jsl_store__serve_regrade,
 	[JSL_STORE_RPC(ABOUT)] = jsl_store__serve_about,
 	[JSL_STORE_RPC(PUT_KEY)] = jsl_store__serve_put_key,
 	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = jsl_store__serve_put_key,

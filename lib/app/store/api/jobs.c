@@ -20,6 +20,7 @@
 #include "app/store/model/results.h"
 #include "app/store/objects/jobs.h"
 #include "app/store/state/assignment.h"
+#include "base/siphash.h"
 
 #define NO_SUCH_JOB "there is no such job; it may have been deleted"
 
@@ -147,7 +148,7 @@ static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft
 		.id = jsl_key_bytes(d->job.id.data)};
 	Store__Command c = STORE__COMMAND__INIT;
 
-	if (jsl_assignment_is_attempt(&d->job) &&
+	if (jsl_assignment_is_attempt(&d->job) && w->regrades == NULL &&
 	    !jsl_store__admit_row(s, w, &d->job, &context))
 		return;
 	if (!jsl_store__admit(s, w, &context))
@@ -395,7 +396,7 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, struct draft 
 	jsl_autorelease Store__Request *own =
 		jsl_store_unpack(&store__request__descriptor, w->rpc->request);
 	bool is_call = jsl_store_is_call(w->rpc);
-	bool admitted = is_admitted(s, w->rpc);
+	bool admitted = is_admitted(s, w->rpc) || w->regrades != NULL; /* S48 */
 	struct jsl_store_account *a = jsl_store__account(s, w->caller->key);
 	Store__Request *request = &d->plan.request;
 	jsl_autofree struct draft_run *runs = NULL;
@@ -440,6 +441,7 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 
 	store__job__init(&d.job);
 	d.job.id = rpc->id;
+	d.job.regrades = w->regrades;
 	d.job.owner = w->caller->key->number;
 	d.job.has_idempotency = rpc->has_idempotency && JSL_RULE(S1_REPEAT);
 	d.job.idempotency = rpc->idempotency;
@@ -455,6 +457,42 @@ void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "a job has this id");
 	else
 		begin(s, w, &d);
+}
+
+/* The store has no source of random bytes, so the id is a hash under its random seed. */
+static struct jsl_queue_id new_id(const struct jsl_store *s, uint64_t subject)
+{
+	const uint64_t occasion[] = {subject, s->time.now_us, s->time.wall_ms};
+	uint64_t halves[2];
+
+	for (size_t i = 0; i < JSL_COUNT(halves); i++) {
+		const uint64_t key[] = {s->opts.seed, i};
+
+		halves[i] = jsl_siphash((const uint8_t *)key, occasion, sizeof(occasion));
+	}
+	return jsl_store_job_id((const uint8_t *)halves);
+}
+
+void jsl_store__submit_as(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Request *request, Store__Limits ceiling,
+			  uint64_t subject)
+{
+	jsl_autounref struct jsl_blob *packed =
+		jsl_store__need(s, jsl_store_pack(&request->base));
+	Store__RpcRequest rpc = STORE__RPC_REQUEST__INIT;
+	struct jsl_queue_id id = new_id(s, subject);
+
+	if (packed == NULL)
+		return;
+	ceiling.queue_wait_ms = JSL_STORE_JOB_WAIT_MS;
+	rpc.kind = JSL_STORE_RPC(SUBMIT);
+	rpc.ceiling = &ceiling;
+	JSL_STORE_SET(&rpc, id, ((ProtobufCBinaryData){sizeof(id), id.bytes}));
+	JSL_STORE_SET(&rpc, request, jsl_store_bytes(packed));
+	w->owner = w->caller->key->number;
+	w->rpc = &rpc;
+	jsl_store__serve_new(s, w);
+	w->rpc = NULL;
 }
 
 void jsl_store__serve_watch_call(struct jsl_store *s, struct jsl_store_waiter *w)

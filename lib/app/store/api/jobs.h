@@ -18,6 +18,15 @@
 void jsl_store__serve_new(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_watch_call(struct jsl_store *s, struct jsl_store_waiter *w);
 
+/**
+ * Submits a job that no gateway has sent, in the name of w->caller. Sets w->replied if
+ * the job is refused. @subject is the number of the stored object that needs the job, and
+ * keeps the ids of one step distinct.
+ */
+void jsl_store__submit_as(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Request *request, Store__Limits ceiling,
+			  uint64_t subject);
+
 /* The RPCs about one stored job. */
 void jsl_store__serve_job(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_watch(struct jsl_store *s, struct jsl_store_waiter *w);

@@ -10,6 +10,7 @@
 #include "app/store/leader/job_views.h"
 #include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/objects/rows.h"
 
 void jsl_store__reply_file(struct jsl_store *s, struct jsl_store_waiter *w,
 			   const struct jsl_state_file *f)
@@ -148,6 +149,16 @@ static void send_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__reply(s, w, &reply);
 }
 
+static void reply_regrade(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const char *name)
+{
+	Store__RowTotals totals = jsl_rows_totals(&s->state, name);
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
+
+	reply.row_totals = &totals;
+	jsl_store__reply(s, w, &reply);
+}
+
 void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 			     const struct jsl_state_effect *e)
 {
@@ -157,6 +168,8 @@ void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 	} else if (e->owner != NULL && e->created && w->rpc->key != NULL) {
 		w->held_until_at = jsl_store__held_deadline(s);
 		jsl_store__reply_new_key(s, w);
+	} else if (e->regraded != NULL) {
+		reply_regrade(s, w, e->regraded);
 	} else {
 		send_effect(s, w, e);
 		jsl_store__rollout_leave(s, w);

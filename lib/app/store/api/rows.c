@@ -29,11 +29,14 @@ static int compare_rows(const void *a, const void *b)
 	return compare_place(*x, (*y)->owner->key->name, (*y)->owner->key->number);
 }
 
-static bool is_wanted(const Store__RpcRequest *rpc, const struct jsl_state_row *row)
+/* Counts @row if the query selects it. Returns true if it is also left to be read. */
+static bool select_row(const Store__RpcRequest *rpc, const struct jsl_state_row *row,
+		       Store__RowTotals *totals)
 {
-	if (row->meta->best == NULL)
-		return false;
 	if (rpc->key_name != NULL && strcmp(rpc->key_name, row->owner->key->name) != 0)
+		return false;
+	jsl_rows_count(totals, row);
+	if (row->kept.n == 0)
 		return false;
 	return rpc->after == NULL ||
 	       compare_place(row, rpc->after, rpc->after_number) > 0;
@@ -49,23 +52,31 @@ static size_t count_rows(const struct jsl_state *st, const char *name)
 }
 
 static Store__RowView view_of(const Store__RpcRequest *rpc,
-			      const struct jsl_state_row *row)
+			      const struct jsl_state_row *row, uint64_t newest)
 {
+	const struct jsl_attempt *best = &row->kept.of[0];
+	const struct jsl_attempt *latest = jsl_attempts_latest(&row->kept);
 	Store__RowView view = STORE__ROW_VIEW__INIT;
 
 	view.key_name = row->owner->key->name;
 	view.key_number = row->owner->key->number;
 	view.key_deleted = jsl_state_is_revoked(row->owner);
 	view.attempts = row->meta->attempts;
-	view.best = row->meta->best;
+	JSL_STORE_SET(&view, outdated, jsl_rows_is_outdated(row, newest));
+	JSL_STORE_SET(&view, regrading, jsl_rows_is_regrading(row));
+	view.best = best->meta;
+	view.latest = latest != best ? latest->meta : NULL;
 	if (rpc->with_sources)
-		JSL_STORE_SET(&view, request, jsl_store_bytes(row->request));
+		JSL_STORE_SET(&view, request, jsl_store_bytes(best->request));
+	if (rpc->with_sources && latest != best)
+		JSL_STORE_SET(&view, latest_request, jsl_store_bytes(latest->request));
 	return view;
 }
 
 /* Replies with the first of the @n sorted @rows. */
 static void reply_page(struct jsl_store *s, struct jsl_store_waiter *w,
-		       const struct jsl_state_row *const *rows, size_t n)
+		       const struct jsl_state_row *const *rows, size_t n,
+		       Store__RowTotals *totals)
 {
 	size_t max = jsl_min(n, jsl_min(w->rpc->limit, JSL_STORE_LIST_MAX)), bytes = 0;
 	jsl_autofree Store__RowView *views = jsl_store__alloc(s, max, sizeof(*views));
@@ -75,16 +86,18 @@ static void reply_page(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (views == NULL)
 		return;
 	for (size_t i = 0; i < max && bytes < PAGE_BYTES; i++) {
-		views[i] = view_of(w->rpc, rows[i]);
-		bytes += views[i].request.len;
+		views[i] = view_of(w->rpc, rows[i], totals->version);
+		bytes += views[i].request.len + views[i].latest_request.len;
 		pointers[reply.n_rows++] = &views[i];
 	}
 	reply.rows = pointers;
+	reply.row_totals = totals;
 	JSL_STORE_SET(&reply, more_rows, reply.n_rows < n);
 	jsl_store__reply(s, w, &reply);
 }
 
-static void serve_teacher(struct jsl_store *s, struct jsl_store_waiter *w)
+static void serve_teacher(struct jsl_store *s, struct jsl_store_waiter *w,
+			  Store__RowTotals *totals)
 {
 	const char *name = w->rpc->name;
 	jsl_autofree const struct jsl_state_row **rows =
@@ -95,13 +108,14 @@ static void serve_teacher(struct jsl_store *s, struct jsl_store_waiter *w)
 	if (rows == NULL)
 		return;
 	while ((row = jsl_rows_next(&s->state, name, &cursor)) != NULL)
-		if (is_wanted(w->rpc, row))
+		if (select_row(w->rpc, row, totals))
 			rows[n++] = row;
 	qsort(rows, n, sizeof(void *), compare_rows);
-	reply_page(s, w, rows, n);
+	reply_page(s, w, rows, n, totals);
 }
 
-static void serve_student(struct jsl_store *s, struct jsl_store_waiter *w)
+static void serve_student(struct jsl_store *s, struct jsl_store_waiter *w,
+			  Store__RowTotals *totals)
 {
 	const Store__RpcRequest *rpc = w->rpc;
 	const struct jsl_state_row *row = jsl_rows_find(&s->state, rpc->name, w->owner);
@@ -112,7 +126,8 @@ static void serve_student(struct jsl_store *s, struct jsl_store_waiter *w)
 			"key: only the owner of the task %s may name another key",
 			rpc->name);
 	else
-		reply_page(s, w, &row, row != NULL && is_wanted(rpc, row));
+		reply_page(s, w, &row, row != NULL && select_row(rpc, row, totals),
+			   totals);
 }
 
 /* The rows stay readable if later versions of their function are no tasks. */
@@ -120,10 +135,12 @@ void jsl_store__serve_rows(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const char *name = w->rpc->name;
 	const struct jsl_state_version *v = jsl_store__find_version(s, w, name, 0, NULL);
+	Store__RowTotals totals = STORE__ROW_TOTALS__INIT;
 	size_t cursor = 0;
 
 	if (v == NULL)
 		return;
+	totals.version = v->meta->version;
 	if (!jsl_assignment_is_named(&s->state, name) &&
 	    jsl_rows_next(&s->state, name, &cursor) == NULL)
 		jsl_store__refuse(
@@ -133,7 +150,7 @@ void jsl_store__serve_rows(struct jsl_store *s, struct jsl_store_waiter *w)
 			"support",
 			name);
 	else if (jsl_state_may_read(w->caller, v->owner) || !JSL_RULE(S33_READ))
-		serve_teacher(s, w);
+		serve_teacher(s, w, &totals);
 	else
-		serve_student(s, w);
+		serve_student(s, w, &totals);
 }

@@ -8,51 +8,22 @@
 #include "app/store/leader/store_int.h"
 #include "app/store/model/limits.h"
 #include "app/store/objects/schedule.h"
-#include "base/siphash.h"
 
 #define AGAIN_MS 5000 /* until a further look within a minute */
 #define STEP_MAX 100  /* jobs of one step, so that the loop goes on between them */
 
-/* The store has no source of random bytes, so the id is a hash under its random seed. */
-static struct jsl_queue_id new_id(const struct jsl_store *s,
-				  const struct jsl_state_version *v)
-{
-	const uint64_t occasion[] = {v->meta->number, s->time.now_us, s->time.wall_ms};
-	uint64_t halves[2];
-
-	for (size_t i = 0; i < JSL_COUNT(halves); i++) {
-		const uint64_t key[] = {s->opts.seed, i};
-
-		halves[i] = jsl_siphash((const uint8_t *)key, occasion, sizeof(occasion));
-	}
-	return jsl_store_job_id((const uint8_t *)halves);
-}
-
 /* Returns false if the job is refused. */
 static bool submit(struct jsl_store *s, const struct jsl_state_version *v, uint64_t tick)
 {
-	jsl_autounref struct jsl_blob *packed = NULL;
 	Store__Request request = STORE__REQUEST__INIT;
-	Store__RpcRequest rpc = STORE__RPC_REQUEST__INIT;
 	Store__Limits ceiling = jsl_limits_of_runner(&s->opts.limits, s->opts.stack_mb);
-	struct jsl_queue_id id = new_id(s, v);
 	char refusal[JSL_STORE_TEXT_MAX] = "";
-	struct jsl_store_waiter w = {.rpc = &rpc,
-				     .caller = v->owner,
-				     .owner = v->meta->owner,
+	struct jsl_store_waiter w = {.caller = v->owner,
 				     .refusal = refusal,
 				     .scheduled = tick * JSL_SCHEDULE_MINUTE_MS};
 
 	request.function = v->meta->name;
-	packed = jsl_store__need(s, jsl_store_pack(&request.base));
-	if (packed == NULL)
-		return false;
-	ceiling.queue_wait_ms = JSL_STORE_JOB_WAIT_MS;
-	rpc.kind = JSL_STORE_RPC(SUBMIT);
-	rpc.ceiling = &ceiling;
-	JSL_STORE_SET(&rpc, id, ((ProtobufCBinaryData){sizeof(id), id.bytes}));
-	JSL_STORE_SET(&rpc, request, jsl_store_bytes(packed));
-	jsl_store__serve_new(s, &w);
+	jsl_store__submit_as(s, &w, &request, ceiling, v->meta->number);
 	if (w.replied)
 		jsl_store__schedule_refused(s, v, refusal);
 	return !w.replied;

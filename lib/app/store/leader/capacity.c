@@ -321,6 +321,20 @@ bool jsl_store__admit_without_room(struct jsl_store *s, struct jsl_store_waiter 
 	return !w->replied;
 }
 
+static bool fits_own_rows(const struct jsl_store *s, const struct jsl_state_owner *o,
+			  uint64_t growth)
+{
+	return o->row_bytes + o->pending.row_cost + growth <=
+		       jsl_store__rows_room(o->key, s->opts.max_bytes) ||
+	       !JSL_RULE(S33_ROOM);
+}
+
+static bool fits_all_rows(const struct jsl_store *s, uint64_t growth)
+{
+	return s->state.row_bytes + s->outbox.row_cost + growth <= percent(s, ROWS_MAX) ||
+	       !JSL_RULE(S33_POOL);
+}
+
 /* Refuses @w unless a row of its key may grow by @growth bytes. */
 static void check_rows(struct jsl_store *s, struct jsl_store_waiter *w, uint64_t growth)
 {
@@ -328,7 +342,7 @@ static void check_rows(struct jsl_store *s, struct jsl_store_waiter *w, uint64_t
 	uint64_t room = jsl_store__rows_room(o->key, s->opts.max_bytes);
 	uint64_t rows = o->row_bytes + o->pending.row_cost;
 
-	if (rows + growth > room && JSL_RULE(S33_ROOM))
+	if (!fits_own_rows(s, o, growth))
 		jsl_store__refuse_quota(
 			s, w, "rows", o->row_bytes + growth > room ? FUTILE_MS : 0,
 			"tasks keep %" PRIu64 " of %" PRIu64
@@ -336,9 +350,7 @@ static void check_rows(struct jsl_store *s, struct jsl_store_waiter *w, uint64_t
 			" more; send smaller sources, or ask an administrator to raise "
 			"jobs_mb or to delete old tasks",
 			rows, room, growth);
-	else if (s->state.row_bytes + s->outbox.row_cost + growth >
-			 percent(s, ROWS_MAX) &&
-		 JSL_RULE(S33_POOL))
+	else if (!fits_all_rows(s, growth))
 		jsl_store__refuse(s, w, STORE__CODE__FULL,
 				  "the results of tasks may use %" PRIu64
 				  " bytes, a quarter of journal-mb; ask an administrator "
@@ -346,17 +358,31 @@ static void check_rows(struct jsl_store *s, struct jsl_store_waiter *w, uint64_t
 				  percent(s, ROWS_MAX));
 }
 
+/* The bytes that @job may take from the attempts that its row keeps. In an outdated row,
+ * nobody knows yet which of them is the best. */
+static uint64_t reusable_bytes(const struct jsl_state *st, const Store__Job *job)
+{
+	const struct jsl_state_row *row = jsl_rows_find(st, job->function, job->owner);
+
+	if (row == NULL || (st->format >= JSL_STORE_FORMAT_0_4 &&
+			    jsl_rows_is_outdated(row, job->version)))
+		return 0;
+	return row->meta->cost;
+}
+
 /* The context gets the whole cost, because an END in the outbox may shrink the row. */
 bool jsl_store__admit_row(struct jsl_store *s, struct jsl_store_waiter *w,
-			  const Store__Job *job, struct jsl_store_context *context)
+			  Store__Job *job, struct jsl_store_context *context)
 {
-	const struct jsl_state_row *row =
-		jsl_rows_find(&s->state, job->function, job->owner);
-	uint64_t has = row != NULL ? row->meta->cost : 0;
+	uint64_t has = reusable_bytes(&s->state, job);
 
 	context->row_cost = jsl_rows_cost(job, w->rpc->request.len);
 	context->reserved += JSL_RULE(S33_CAPACITY) ? context->row_cost : 0;
-	if (context->row_cost > has && has_bounds_of_key(s, w))
+	if (fits_own_rows(s, w->caller, context->row_cost) &&
+	    fits_all_rows(s, context->row_cost) &&
+	    jsl_store__raise_format(s, JSL_STORE_FORMAT_0_4))
+		JSL_STORE_SET(job, extends_row, true);
+	else if (context->row_cost > has && has_bounds_of_key(s, w))
 		check_rows(s, w, context->row_cost - has);
 	return !w->replied;
 }

@@ -32,11 +32,11 @@ uint64_t jsl_store__functions_room(const Store__ApiKey *key, uint64_t max_bytes)
 uint64_t jsl_store__rows_room(const Store__ApiKey *key, uint64_t max_bytes);
 
 /**
- * Adds the row of the student's @job to the @context of its SUBMIT. If the row cannot
- * grow so much, refuses @w and returns false.
+ * Adds the row of the student's @job to the @context of its SUBMIT, and sets extends_row
+ * if the quotas allow it. If the row cannot hold the job, refuses @w and returns false.
  */
 bool jsl_store__admit_row(struct jsl_store *s, struct jsl_store_waiter *w,
-			  const Store__Job *job, struct jsl_store_context *context);
+			  Store__Job *job, struct jsl_store_context *context);
 
 /**
  * Evicts jobs to admit the command that @context describes. If it cannot fit, refuses @w

@@ -37,6 +37,7 @@
 	X(is_try)        \
 	X(has_own_cases) \
 	X(own_cases)     \
+	X(regrades)      \
 	X(has_teacher)   \
 	X(teacher)
 #define COPY_FIELD(field) shown.field = job->field;

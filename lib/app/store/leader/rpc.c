@@ -42,6 +42,7 @@ void jsl_store__reply(struct jsl_store *s, struct jsl_store_waiter *w,
 		      Store__RpcReply *reply)
 {
 	w->replied = true;
+	w->retry_after_s = reply->retry_after_s;
 	if (w->refusal != NULL && reply->detail != NULL)
 		snprintf(w->refusal, JSL_STORE_TEXT_MAX, "%s%s",
 			 reply->code == STORE__CODE__QUOTA ? "quota of the API key: "

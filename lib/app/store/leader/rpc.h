@@ -25,9 +25,11 @@ struct jsl_store_waiter {
 	struct jsl_list list;	       /* in the waiters of its gateway */
 	struct jsl_list place;	       /* in the list where it is parked, or in `woken` */
 	Store__RpcRequest *rpc;	       /* owned */
-	struct jsl_store_node *from;   /* NULL: the leader submits the job of a tick */
-	uint64_t scheduled;	       /* the time of that tick (S30); or 0 */
-	char *refusal; /* JSL_STORE_TEXT_MAX bytes for why it is refused */
+	struct jsl_store_node *from;   /* NULL: the leader submits a job itself */
+	uint64_t scheduled;	       /* the time of that job's tick (S30); or 0 */
+	Store__Submission *regrades;   /* what that job judges again (S48); or NULL */
+	char *refusal;		/* JSL_STORE_TEXT_MAX bytes for why it is refused */
+	uint32_t retry_after_s; /* as in its reply */
 	struct jsl_state_owner *caller; /* set only while the RPC is being served */
 	uint64_t owner; /* the number of the caller, or JSL_STORE_NOBODY */
 	bool replied;

@@ -63,6 +63,12 @@ struct jsl_store_ticks {
 	struct jsl_order due; /* names of functions (owned); the longest pause first */
 };
 
+/* When the leader next looks for attempts to regrade; see api/regrades.h. */
+struct jsl_store_regrades {
+	uint64_t due_at; /* 0: at once; UINT64_MAX: after a command that needs it */
+	uint64_t ticket; /* but not before the command with this ticket is applied */
+};
+
 struct jsl_store_session {
 	uint64_t number; /* 0: this node has no session */
 	uint64_t opened_at;
@@ -74,6 +80,7 @@ struct jsl_store_session {
 	struct jsl_store_tasks tasks;
 	struct jsl_store_runs runs;
 	struct jsl_store_ticks ticks;
+	struct jsl_store_regrades regrades;
 	struct jsl_store_publisher publisher;
 	struct jsl_store_rollouts rollouts;
 	struct jsl_store_files files;

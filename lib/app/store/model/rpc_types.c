@@ -32,6 +32,7 @@ enum {
 	REPLY_KEY,
 	REPLY_FILE,
 	REPLY_ABOUT,
+	REPLY_ROW_TOTALS,
 	REPLY_PIECE
 };
 
@@ -73,6 +74,7 @@ static const struct jsl_rpc_type types[] = {
 	RPC(DELETE_ALIAS, 0_3, DEPLOYERS, NAME | ALIAS, REPLY_ANY,
 	    .propagation = JSL_RPC_ALWAYS),
 	RPC(ROWS, 0_3, ALL_KEYS, NAME, REPLY_ANY),
+	RPC(REGRADE, 0_4, ALL_KEYS, NAME | CEILING, REPLY_ROW_TOTALS),
 	RPC(ABOUT, 0_2, ALL_KEYS, 0, REPLY_ABOUT),
 	RPC(PUT_KEY, 0_2, ADMINS, KEY, REPLY_KEY),
 	RPC(PUT_KEY_WITH_ROOM, 0_3, ADMINS, KEY, REPLY_KEY),
@@ -144,6 +146,12 @@ bool jsl_rpc_is_valid(const Store__RpcRequest *rpc)
 	return (type->required & ~has) == 0;
 }
 
+static bool has_job_ids(const Store__RowView *row)
+{
+	return row->best->id.len == JSL_STORE_ID_LEN &&
+	       (row->latest == NULL || row->latest->id.len == JSL_STORE_ID_LEN);
+}
+
 bool jsl_rpc_reply_is_complete(const Store__RpcRequest *rpc, const Store__RpcReply *reply)
 {
 	if (reply->code == STORE__CODE__DOES_NOT_START &&
@@ -155,7 +163,7 @@ bool jsl_rpc_reply_is_complete(const Store__RpcRequest *rpc, const Store__RpcRep
 		if (reply->jobs[i]->job->id.len != JSL_STORE_ID_LEN)
 			return false;
 	for (size_t i = 0; i < reply->n_rows; i++)
-		if (reply->rows[i]->best->id.len != JSL_STORE_ID_LEN)
+		if (!has_job_ids(reply->rows[i]))
 			return false;
 	switch (jsl_rpc_type(rpc)->reply) {
 	case REPLY_JOB: return reply->n_jobs == 1;
@@ -167,6 +175,7 @@ bool jsl_rpc_reply_is_complete(const Store__RpcRequest *rpc, const Store__RpcRep
 		return reply->file != NULL &&
 		       reply->file->sha256.len == JSL_STORE_HASH_LEN;
 	case REPLY_ABOUT: return reply->about != NULL;
+	case REPLY_ROW_TOTALS: return reply->row_totals != NULL;
 	case REPLY_PIECE: return reply->piece != NULL;
 	default: return true;
 	}

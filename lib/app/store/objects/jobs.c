@@ -280,6 +280,8 @@ static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 		return jsl_command_refuse(e, STORE__CODE__NOT_FOUND);
 	if (c->job->has_scheduled && !jsl_schedule_takes(st, c->job))
 		return 0;
+	if (c->job->regrades != NULL && !jsl_rows_awaits(st, c->job))
+		return 0;
 	r = c->job->names_files ? jsl_holds_check_command(st, c, c->job->owner, false, e)
 				: 0;
 	if (r < 0 || e->code != STORE__CODE__OK)

@@ -25,7 +25,7 @@ static const struct jsl_object_kind *const kinds[] = {
 	&jsl_version_kind,		       /* holds listings */
 	&jsl_settings_kind,		       /* of a function that has a version */
 	&jsl_job_kind,			       /* uses a version, and holds listings */
-	&jsl_row_kind,			       /* shares the request of its best job */
+	&jsl_row_kind,			       /* shares the requests of its jobs */
 };
 
 int jsl_state_init(struct jsl_state *st, uint64_t seed)

@@ -61,10 +61,10 @@ static bool replaces_judging(const Store__Request *own, const Store__Request *fu
 void jsl_assignment_mark(Store__Job *job, const struct jsl_state *st,
 			 const Store__Request *own, const struct jsl_state_version *v)
 {
+	bool by_student = job->owner != v->meta->owner && job->owner != JSL_STATE_ADMIN;
 	const Store__Request *function = v->request;
 
-	if (job->owner != v->meta->owner && job->owner != JSL_STATE_ADMIN &&
-	    jsl_assignment_is(st, v)) {
+	if ((by_student || job->regrades != NULL) && jsl_assignment_is(st, v)) {
 		JSL_STORE_SET(job, teacher, v->meta->owner);
 	} else if (function->cases != NULL || jsl_plan_has_support(function) ||
 		   function->junit) {

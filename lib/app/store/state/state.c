@@ -162,6 +162,22 @@ struct jsl_state_job *jsl_state_job(const struct jsl_state *st, ProtobufCBinaryD
 	return n != NULL ? jsl_container_of(n, struct jsl_state_job, by_id) : NULL;
 }
 
+/* S48: a student who saw an unfinished regrade could cancel it to keep a wrong mark. */
+bool jsl_state_may_read_job(const struct jsl_state_owner *caller,
+			    const struct jsl_state_job *stored)
+{
+	const Store__Job *job = stored->job;
+
+	if (jsl_state_may_read(caller, stored->owner))
+		return true;
+	if (!job->has_teacher)
+		return false;
+	if (job->teacher == caller->key->number)
+		return true;
+	return job->regrades != NULL && job->regrades->student == caller->key->number &&
+	       (jsl_state_job_ended(job) || !JSL_RULE(S48_ENDED));
+}
+
 size_t jsl_state_prefix_index(const uint8_t *id)
 {
 	static_assert(JSL_STORE_PREFIX_MIN >= 4, "each prefix has these two bytes");

@@ -126,6 +126,7 @@ struct jsl_state_effect {
 	struct jsl_state_version *version;
 	struct jsl_state_listing *listing; /* FILE */
 	struct jsl_state_owner *owner;	   /* PUT_KEY, NEW_SECRET */
+	const char *regraded;		   /* REGRADE: the name of the task */
 	/* DOMAIN_TAKEN, DOMAIN_NOT_GRANTED */
 	struct jsl_state_claim {
 		const char *domain; /* may point into the command */
@@ -190,12 +191,8 @@ static inline bool jsl_state_may_read(const struct jsl_state_owner *caller,
 }
 
 /** Likewise for one job. A teacher also sees the jobs of its students (S32). */
-static inline bool jsl_state_may_read_job(const struct jsl_state_owner *caller,
-					  const struct jsl_state_job *stored)
-{
-	return jsl_state_may_read(caller, stored->owner) ||
-	       (stored->job->has_teacher && stored->job->teacher == caller->key->number);
-}
+bool jsl_state_may_read_job(const struct jsl_state_owner *caller,
+			    const struct jsl_state_job *stored);
 
 /** True if @v exists, and the owner with @number may not change its function. */
 static inline bool jsl_state_is_foreign(const struct jsl_state_version *v,
