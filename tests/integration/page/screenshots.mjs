@@ -45,7 +45,8 @@ async function storeFunctions() {
 
 async function storeTask() {
 	const cases = [2, 3, 40].map(n => ({ stdin: `${n}\n`, expected: `${2 * n}\n`, sample: n < 10 }));
-	await api("PUT", "functions/double", { private: true, cases });
+	const statement = "Read an integer n from standard input, and print twice its value.\n\nLimits: -1000 <= n <= 1000";
+	await api("PUT", "functions/double", { private: true, cases, statement, deadline: "2099-06-15T12:00:00Z" });
 	for (const [name, formula] of [["student-1", "2 * n"], ["student-2", "n * n"]]) {
 		const { secret } = await api("PUT", `keys/${name}`, {});
 		const source = program(`int n = new java.util.Scanner(System.in).nextInt(); System.out.println(${formula});`);
@@ -66,6 +67,7 @@ async function shootRuns(page) {
 
 async function shootDetails(page) {
 	await shootAt(page, "tasks/double", "#tasks-result-rows", "student-2");
+	await shootAt(page, "tasks/double/change", "#tasks-form-title");
 	await shootAt(page, "solve/double", "#sample-rows tr");
 	await page.goto(`${OPEN_URL}/#functions/hello`);
 	await press(page, "Send");

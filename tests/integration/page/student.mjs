@@ -25,8 +25,8 @@ await api("PUT", "functions/adder", {
 
 const newKey = async (name, fields = {}) => (await api("PUT", `keys/${name}`, fields)).secret;
 
-async function openAs(key, address, width) {
-	const page = await open(`${LOCKED_URL}/#${address}`, { width, expected: /status of 40[14]/ });
+async function openAs(key, address, width, expected = /status of 40[14]/) {
+	const page = await open(`${LOCKED_URL}/#${address}`, { width, expected });
 	await enterKey(page, "needs a key", key);
 	return page;
 }
@@ -48,8 +48,8 @@ for (const width of WIDTHS) {
 		await audit(page);
 		await setSource(page, printing("n * n"));
 		await page.keyboard.press("Control+Enter");
-		await sees(page, "details[open]", /Sample 2[^]*expected: "6"\nactual: {3}"9"/);
-		await sees(page, "#advice", "no attempt");
+		await sees(page, "details[open]", /Test 2[^]*expected: "6"\nactual: {3}"9"/);
+		await sees(page, "#advice", "not count as an attempt");
 		assert(!(await api("GET", "functions/double/results")).results.some(row => row.key === `ada${width}`));
 		await submit(page, printing("Math.abs(2 * n)"), "2 of 3 cases are ok");
 		await sees(page, "#case-results li:last-child", /^wrong answerTest 3hidden$/);
@@ -63,6 +63,9 @@ for (const width of WIDTHS) {
 		await choose(page, "Replace");
 		await sees(page, "#verdict", "Your best attempt");
 		assert.equal(await source(page), printing("2 * n"));
+		await choose(page, "Open the latest");
+		await sees(page, "#verdict", "Your latest attempt");
+		assert.equal(await source(page), printing("n"));
 	});
 }
 
@@ -162,16 +165,86 @@ await test("an attempt opens later, for its student and for the owner", async ()
 	await sees(owner, "#solve-standing", "You manage this task");
 });
 
-await test("a task with a driver explains a trial, and an error in its own code", async () => {
+await test("a task with a driver runs it for Try, and explains an error in its code", async () => {
 	const page = await openAs(await newKey("eve"), "edit/adder");
 	await sees(page, "#solve-name", "adder");
 	await setSource(page, "class Adder { static int sum(int a, int b) { return a + b; } }");
+	await press(page, "Input");
+	await run(page, "Your own input needs a main method");
+	await press(page, "Samples");
 	await page.click("#go");
-	await sees(page, "#advice", "only Submit can run it");
-	await press(page, "Submit");
 	await sees(page, "#diagnostics", "Driver.java:1, in the tests");
 	assert.equal(await page.locator("#diagnostics a, .problem-error").count(), 0);
 	await submit(page, "class Adder { static int add(int a, int b) { return a + b; } }", "Accepted");
+	await page.click("#go");
+	await sees(page, "#verdict", "Samples passed");
+});
+
+await test("Try uses the task's comparison and its JUnit samples, and own input gets no verdict", async () => {
+	const cases = [{ stdin: "1", expected: "0.333", sample: true }];
+	const text = `import org.junit.jupiter.api.*; class TwiceTest {
+		@Test @Tag("sample") void two() { Assertions.assertEquals(4, Twice.of(2)); }
+		@Test void three() { Assertions.assertEquals(6, Twice.of(3)); } }`;
+	await api("PUT", "functions/third", { private: true, tolerance: 0.01, cases });
+	await api("PUT", "functions/twice", { junit: true, support: [{ text }] });
+	const page = await openAs(await newKey("max"), "solve/third");
+	await setSource(page, printing("n / 3.0"));
+	await page.click("#go");
+	await sees(page, "#verdict", "Samples passed");
+	await press(page, "Input");
+	await page.fill("#stdin", "6");
+	await run(page, "Done");
+	await sees(page, "#out", "2.0");
+	await sees(page, "#advice", "not checked");
+	await page.goto(`${LOCKED_URL}/#solve/twice`);
+	await sees(page, "#solve-limits", "for all tests together");
+	await setSource(page, "class Twice { static int of(int n) { return n * n; } }");
+	await page.click("#go");
+	await sees(page, "#verdict", "Samples passed");
+	await sees(page, "#case-results li:only-child", "TwiceTest.two");
+});
+
+await test("the statement is text, and starter files never replace a student's work", async () => {
+	const starter = text => [{ name: "Main.java", text }, { name: "Util.java", text: "class Util {}\r\n" }];
+	const statement = `<b>Add</b>\r\n\u001b ${"long".repeat(100)}`;
+	await api("PUT", "functions/given", { private: true, cases: [{}], statement, starter: starter("// one") });
+	const page = await openAs(await newKey("ned"), "solve/given", 390);
+	await sees(page, "#solve-statement", /^<b>Add<\/b>\n␛/);
+	await audit(page);
+	await press(page, "Submit");
+	await sees(page, "#notice", "Write a program first");
+	await api("PATCH", "functions/given", { starter: starter("// two") });
+	await page.reload();
+	assert.equal(await source(page), "// two");
+	await setSource(page, "// mine");
+	await api("PATCH", "functions/given", { starter: starter("// three") });
+	await page.reload();
+	assert.equal(await source(page), "// mine");
+	await press(page, "Start over");
+	await press(page, "Replace");
+	await sees(page, ".editor", "// three");
+});
+
+await test("a deadline closes an open page for Submit but not for Try, until it is moved", async () => {
+	await api("PUT", "functions/due", { private: true, cases: [{}], deadline: "2999-06-15T12:00:00Z" });
+	const page = await openAs(await newKey("oli"), "solve/due", 1280, /status of 40[13]/);
+	await sees(page, "#solve-deadline", /Due.*Jun 2999/);
+	await page.route("**/jobs", async route => {
+		await api("PATCH", "functions/due", { deadline: "2020-06-15T12:00:00Z" });
+		await route.continue();
+	}, { times: 1 });
+	await submit(page, program(""), /Refused.*2020/);
+	await sees(page, "#solve-deadline", /closed.*Jun 2020/);
+	assert(await page.isHidden("#submit"));
+	await audit(page);
+	await page.click("#go");
+	await sees(page, "#verdict", "Compiles");
+	await api("PATCH", "functions/due", { deadline: null });
+	await page.click("#go");
+	await sees(page, "#submit");
+	await api("PATCH", "functions/due", { access: "owner" });
+	await page.reload();
+	await sees(page, "#solve-deadline", "does not accept submissions");
 });
 
 await test("a link that leads to no task says so, and offers nothing", async () => {

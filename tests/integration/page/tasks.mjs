@@ -52,14 +52,15 @@ async function createTask(page, name) {
 }
 
 async function readResults(page, name, alan) {
-	await sees(page, "#tasks-summary", "Solved by 1 of 2 students");
-	await sees(page, "#tasks-result-rows tr:last-child", /alan.*wrong answer 1 of 2 cases2/);
+	await sees(page, "#tasks-summary", "2 students submitted, 1 solved it");
+	await sees(page, "#tasks-result-rows tr:last-child", /alan.*wrong answer 1 of 2 cases\s*does not compile.*2/);
 	await choose(page, "Best result");
 	await sees(page, "#tasks-result-rows tr:first-child", alan);
 	await audit(page);
 	assert.equal(await downloaded(page, "Download CSV"), await client("results", name, "--csv"));
 	await choose(page, `Source of ${alan}`);
 	await sees(page, "#tasks-source pre", "<b>int</b>");
+	await sees(page, "#tasks-source", /Latest attempt does not compile.*class/);
 	await audit(page);
 	assert.equal(await downloaded(page, "Download source1.java"), summing("int"));
 	await page.keyboard.press("Escape");
@@ -83,11 +84,11 @@ for (const width of WIDTHS) {
 		}
 		await readResults(page, name, alan);
 		await follow(page.locator("#view-tasks"), "Tasks");
-		await sees(page, "#tasks-rows", "Solved by 1 of 2");
+		await sees(page, "#tasks-rows", "2 students submitted, 1 solved it");
 		await audit(page);
 		await follow(page, name);
 		await choose(page, "Delete");
-		await sees(page, "dialog[open]", "results of all students");
+		await sees(page, "dialog[open]", "results and source code of 2 students");
 		await choose(page, "Delete");
 		await sees(page, "#tasks-rows:visible", "No tasks yet");
 	});
@@ -99,7 +100,7 @@ await test("a student sees open tasks with the own result, and none of the owner
 	for (const name of ["first", "second"]) await call(teacher, "PUT", `functions/${name}`, task);
 	await call(teacher, "PUT", "functions/open", { ...task, private: false });
 	const page = await signIn(student, "#tasks", 390);
-	await sees(page, "#tasks-rows", "Not tried yet");
+	await sees(page, "#tasks-rows", "Not submitted yet");
 	await call(student, "POST", "jobs", { function: "first", source: summing("int") });
 	await sees(page, "#tasks-rows tr:first-child", "1 of 2 cases");
 	assert.equal(await control(page, "link", "first").getAttribute("href"), "#solve/first");
@@ -296,12 +297,94 @@ await test("an administrator chooses the owner of a key's task, and transfers it
 	await sees(page, "#fn-access", "The administrators");
 });
 
-await test("a submit-only key is not offered a new task", async () => {
+await test("a submit-only key is offered only what it can use, also by a link", async () => {
 	await api("PUT", "functions/offered", { private: true, cases: [{}] });
 	const { secret } = await api("PUT", "keys/restricted", { submit_only: true });
 	const page = await signIn(secret, "#tasks");
 	await sees(page, "#tasks-rows", "offered");
 	assert.deepEqual(await buttons(page), []);
+	assert.deepEqual(await page.locator("header nav a:visible").allInnerTexts(), ["Run", "Tasks", "Jobs"]);
+	for (const address of ["cluster", "functions/offered", "keys", "log"]) {
+		await page.goto(`${LOCKED_URL}/#${address}`);
+		await page.waitForURL(/#tasks$/);
+	}
+	await page.goto(`${LOCKED_URL}/#tasks?new`);
+	await sees(page, "#tasks-loading", "cannot create");
+	await sees(await signIn(secret, "#cluster"), "#tasks-rows", "offered");
+});
+
+await test("the form sets, keeps and removes the statement, the starter files and a local deadline", async () => {
+	const handout = async () => {
+		const { statement, starter, deadline } = await api("GET", "functions/handout");
+		return [statement, starter, deadline && Date.parse(deadline)];
+	};
+	const starter = [{ name: "A.java", text: "class A {}" }];
+	const page = await open(`${OPEN_URL}/#tasks?new`, { device: { timezoneId: "Europe/Berlin" } });
+	await type(page, "Name", "handout");
+	await type(page, "Statement", "Add.");
+	await page.fill("#tasks-deadline", "2020-07-01T23:59");
+	await sees(page, "#tasks-deadline-hint", "CEST (Europe/Berlin) has passed");
+	await chooseFiles(page, "Add starter files…", [java("A.java", "class A {}")]);
+	await sees(page, "#tasks-starter-rows", "A.java");
+	await type(page, "Input", "1");
+	await save(page, "due 1 Jul 2020, 23:59:00 CEST");
+	await sees(page, "#tasks-closed");
+	assert.deepEqual(await handout(), ["Add.", starter, Date.parse("2020-07-01T21:59:00Z")]);
+
+	await api("PATCH", "functions/handout", { statement: "a\r\nb", deadline: "2999-01-01T22:59:59Z" });
+	await choose(page, "Change");
+	await type(page, "Input", "2");
+	assert.equal(await page.inputValue("#tasks-deadline"), "2999-01-01T23:59");
+	await save(page, "Version 2");
+	assert.deepEqual(await handout(), ["a\r\nb", starter, Date.parse("2999-01-01T22:59:59Z")]);
+
+	await choose(page, "Change");
+	await type(page, "Statement", "");
+	await choose(page, "No deadline");
+	await choose(page, "Remove A.java");
+	await save(page, "Version 2");
+	assert.deepEqual(await handout(), [undefined, undefined, undefined]);
+});
+
+await test("a regrade waits for a leader, survives a reload and lists the changes", async () => {
+	const store = expected => api("PUT", "functions/fixed", { private: true, cases: [{ expected }] });
+	await store("1");
+	for (const number of [1, 2, 3]) {
+		const source = program(`System.out.print(${number});`);
+		await call(await newKey(`prints-${number}`), "POST", "jobs", { function: "fixed", source });
+	}
+	await store("2");
+	const page = await open(`${OPEN_URL}/#tasks/fixed`, { width: 390 });
+	await sees(page, "#tasks-regrade-state", "3 results are outdated");
+	await sees(page, "#tasks-result-rows", "outdated");
+	await audit(page);
+	// The page sees a running regrade until it has been reloaded, however fast the cluster is.
+	const running = await api("GET", "functions/fixed/results");
+	running.results[0].regrading = true;
+	await page.route("**/regrade", async route => {
+		await page.route("**/results?*", results => results.fulfill({ json: running }));
+		await route.fulfill({ status: 503, json: { detail: "no leader" } });
+	}, { times: 1 });
+	await choose(page, "Regrade");
+	await sees(page, "#tasks-regrade-state", "2 of 3 results done");
+	await page.reload();
+	await sees(page, "#tasks-regrade-state", "2 of 3 results done");
+	await audit(page);
+	await page.unrouteAll();
+	await sees(page, "#tasks-regrade-state", /^Regrade finished: 2 results changed.$/);
+	assert.deepEqual(await page.locator("#tasks-change-rows tr").allInnerTexts(), [
+		"prints-1\tok 1 of 1 case\twrong answer 0 of 1 case", "prints-2\twrong answer 0 of 1 case\tok 1 of 1 case",
+	]);
+	await audit(page);
+});
+
+await test("deleting a function that was a task says how many results are lost", async () => {
+	await api("PUT", "functions/former", { private: true, cases: [{}] });
+	await call(await newKey("graduate"), "POST", "jobs", { function: "former", source: "class" });
+	await api("PUT", "functions/former", { source: program("") });
+	const page = await open(`${OPEN_URL}/#functions/former/settings`);
+	await page.click("#fn-delete");
+	await sees(page, "dialog[open]", "results and source code of 1 student");
 });
 
 await browser.close();

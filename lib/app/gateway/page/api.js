@@ -22,7 +22,7 @@ export const hasKey = () => key !== "";
 /** @returns {Record<string, string>} The key as a header, for requests that bypass request(). */
 export const authorization = () => (key ? { Authorization: `Bearer ${key}` } : {});
 
-export const pause = () => new Promise(done => setTimeout(done, PAUSE_MS));
+export const pause = (ms = PAUSE_MS) => new Promise(done => setTimeout(done, ms));
 const isTemporary = error => [NO_ANSWER, 401, 429, 503].includes(error.status);
 const failure = (status, text) => Object.assign(new Error(text), { status });
 

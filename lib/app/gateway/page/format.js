@@ -42,6 +42,11 @@ export function date(text) {
 	return new Date(text).toLocaleString([], { dateStyle: "short", timeStyle: "medium" });
 }
 
+/** A local time that readers in different time zones cannot misread. */
+export function dateWithZone(text) {
+	return new Date(text).toLocaleString([], { dateStyle: "medium", timeStyle: "long" });
+}
+
 function symbolOf(char) {
 	return char < " " ? String.fromCharCode(CONTROL_PICTURES + char.charCodeAt(0)) : "\ufffd";
 }

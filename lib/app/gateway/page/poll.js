@@ -2,8 +2,11 @@
 // Keeps a part of the page up to date while it is visible.
 import { pause } from "./api.js";
 
-/** Returns a function that refreshes at once. Only the newest request counts. */
-export function poll(element, load, show, fail) {
+/**
+ * Returns a function that refreshes at once. Only the newest request counts.
+ * @param {number} [pauseMs]
+ */
+export function poll(element, load, show, fail, pauseMs) {
 	let newest = 0;
 	return async () => {
 		const mine = ++newest;
@@ -15,7 +18,7 @@ export function poll(element, load, show, fail) {
 					error => isNewest() && fail(error),
 				);
 			}
-			await pause();
+			await pause(pauseMs);
 		}
 	};
 }

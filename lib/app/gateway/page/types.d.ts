@@ -70,6 +70,8 @@ interface Job
 	retries?: number;
 	retried?: number;
 	task?: true;
+	try?: true;
+	regrade?: true;
 	http_status?: number;
 	diagnostics: Diagnostic[];
 	cases: Outcome[];

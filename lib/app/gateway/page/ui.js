@@ -5,7 +5,7 @@
 // and exports open(address).
 import "./ui/cluster/banner.js";
 import { $, fillText, notice } from "./ui/dom.js";
-import { isAdmin, keyName, onAbout, startSession } from "./ui/session.js";
+import { isAdmin, keyName, mayDeploy, onAbout, startSession } from "./ui/session.js";
 import { load, store } from "./ui/storage.js";
 
 const systemDark = matchMedia("(prefers-color-scheme: dark)");
@@ -40,7 +40,16 @@ function showOnly(view) {
 	$("title").textContent = document.title;
 }
 
+/** Takes a submit-only key from a view that is not in its menu to the tasks. */
+function redirectStudent() {
+	const isHidden =
+		!mayDeploy() && links.get(parseAddress().name)?.matches(".deploys, [data-admin]");
+	if (isHidden) location.replace("#tasks");
+	return isHidden;
+}
+
 async function route() {
+	if (redirectStudent()) return;
 	const { hash } = location;
 	const address = parseAddress();
 	// The Run view also serves #edit and #solve.
@@ -83,6 +92,7 @@ addEventListener("hashchange", () => {
 });
 applyTheme(load("local", "jsl_theme") ?? "");
 onAbout(showUser, showUser);
+onAbout(redirectStudent);
 startSession();
 await route();
 performance.mark("usable");

@@ -2,7 +2,8 @@
 // The Settings tab, and deleting a function.
 import { request } from "../api.js";
 import { confirmLoss } from "../dialog.js";
-import { $ } from "../dom.js";
+import { $, action } from "../dom.js";
+import { lossOfResults } from "../tasks/requests.js";
 import { showAccess } from "./access.js";
 import { current } from "./current.js";
 import { showDomains } from "./domains.js";
@@ -12,8 +13,9 @@ import { showSchedule } from "./schedule.js";
 import { showVariables } from "./variables.js";
 
 async function remove() {
-	const { name } = current();
-	const text = "All its versions, aliases and variables are lost, and its calls will fail.";
+	const { name, versions } = current();
+	const loss = versions.some(version => version.task) ? await lossOfResults(name) : "";
+	const text = `All its versions, aliases and variables are lost, and its calls will fail. ${loss}`;
 	const submit = () => request(pathOf(name), { method: "DELETE" });
 	if (await confirmLoss(`Delete ${name}?`, text, "Delete", submit))
 		goTo("#functions", `${name} is deleted.`);
@@ -32,4 +34,4 @@ export const settingsTab = {
 	},
 };
 
-$("fn-delete").onclick = remove;
+$("fn-delete").onclick = action(remove);

@@ -30,6 +30,9 @@ interface FunctionVersion {
 	access: Access;
 	private: boolean;
 	task?: true;
+	deadline?: string | null;
+	/** The deadline has passed. */
+	closed?: true;
 	archive?: string;
 	schedule?: string | null;
 	next_run?: string | null;

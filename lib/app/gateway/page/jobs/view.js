@@ -73,14 +73,16 @@ function outcomeOf(job) {
 	if (!job.function && lacksMain(job))
 		return { mark: el("span", "mark", "compiles"), detail: "not run: it has no main method" };
 	const mark = el("span", `mark ${tone(job.status)}`, words(job.status));
-	return { mark, detail: waitsFor(job) || firstLine(job.message) };
+	const kind = ["try", "regrade"].find(flag => job[flag]);
+	const details = [kind, waitsFor(job) || firstLine(job.message)];
+	return { mark, detail: details.filter(Boolean).join(" · ") };
 }
 
 /** @param {Job} job */
 function jobRow(job) {
 	const { id, timing } = job;
 	const link = el("a", { href: `#run/${id}` }, visible(job.label ?? id.slice(0, 8)));
-	const isRedacted = job.task && job.key === keyName(); // A student gets no run time.
+	const isRedacted = (job.task || (job.try && !timing.run_ms)) && job.key === keyName(); // A student gets no run time.
 	const origin = [job.function, !owns(job) || isAdmin() ? job.key : null].filter(Boolean);
 	const { mark, detail } = outcomeOf(job);
 	return row(
@@ -132,7 +134,9 @@ function showTurns() {
 function show(page) {
 	next = page.next;
 	functions = new Map(page.functions.map(stored => [stored.name, stored]));
-	const options = page.functions.map(stored => el("option", { value: stored.name }));
+	const options = page.functions
+		.filter(mayUse)
+		.map(stored => el("option", { value: stored.name }));
 	fill($("jobs-functions"), options);
 	fillRows($("job-rows"), page.jobs.map(jobRow), textIfEmpty());
 	showKeys(page.jobs);

@@ -24,6 +24,7 @@ export const setMode = choice($("mode"), value => {
 	$("stdin").hidden = value !== "input";
 	$("tests").hidden = value !== "tests";
 	$("samples").hidden = value !== "samples";
+	$("mode").dispatchEvent(new Event("change"));
 });
 
 const changed = () => $("tests").dispatchEvent(new Event("input", { bubbles: true }));

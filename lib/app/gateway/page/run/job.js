@@ -62,7 +62,7 @@ export async function watch(request, find) {
 	const handlers = handlersFor(request, setting.samples);
 	const end = job => {
 		handlers.end(job);
-		setting.ended?.(job, request);
+		setting.ended?.(job);
 	};
 	try {
 		const job = await retry(() => find(signal), signal, reportWait);

@@ -76,12 +76,17 @@ function showProgress(job) {
 }
 
 /** @param {Job} job */
+function successOf(job) {
+	if (job.try) return job.cases.length ? "Samples passed" : "Compiles";
+	return job.task ? "Accepted" : "Done";
+}
+
+/** @param {Job} job */
 function showVerdict(job) {
 	const { status, timing } = job;
-	const success = job.task ? "Accepted" : "Done";
 	say(
 		tone(status),
-		status === "ok" ? success : words(status),
+		status === "ok" ? successOf(job) : words(status),
 		firstLine(job.message),
 		job.http_status && `HTTP status ${job.http_status}`,
 		timing.run_ms && `ran ${duration(timing.run_ms)}`,

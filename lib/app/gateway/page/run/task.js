@@ -1,131 +1,148 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// A task as its students see it: the samples, the limits, and their own best result.
+// Solving a task: the starter files, Try and Submit, and the student's own result.
 import { json } from "../api.js";
-import { $, action, el, fillRows, row, small } from "../dom.js";
+import { $, action, el, fill, small } from "../dom.js";
 import { labelOf, sources } from "../editor/files.js";
-import { count, duration, lacksMain, tone, visible, words } from "../format.js";
+import { count, lacksMain, tone, words } from "../format.js";
+import { pathOf } from "../functions/routes.js";
+import { poll } from "../poll.js";
 import { keyName, onAbout, owns } from "../session.js";
-import { textBlock } from "./cases.js";
+import { fetchResults } from "../tasks/requests.js";
 import { EMPTY_PROGRAM } from "./examples.js";
-import { mode, setMode, sourcesOf } from "./form.js";
+import { formOf, mode, setMode, sourcesOf } from "./form.js";
+import { showHandout } from "./handout.js";
 import { isBusy, reset, setSetting, showAddress, shownJob, start } from "./job.js";
-import { advise } from "./result.js";
+import { advise, clear, say } from "./result.js";
 import { loadFunction, loadRequest, showJob } from "./stored.js";
-import { enter, offer, setOrigin } from "./workspace.js";
+import { draftOrigin, enter, isChanged, offer, setOrigin } from "./workspace.js";
 
-/** @type {OpenTask | null} */
+const REFRESH_MS = 15_000; // A whole class keeps this view open.
+
+/** @type {Task | null} */
 let task = null;
 let highestLimits = {}; // those of the user's own jobs
 
 export const isSolving = () => task !== null;
 
-/** Samples with a cut or stored text cannot be cases of the student's own job. */
-const wholeSamples = () => task?.samples.filter(sample => !sample.truncated) ?? [];
+const submission = () => ({ function: task?.name, sources: sources(), label: labelOf(sources()) });
+const starter = () => (task?.starter?.length ? { sources: task.starter } : EMPTY_PROGRAM);
 
-/** An ordinary job with the task's limits, as far as the key has them. It is no attempt. */
-export function trialRequest() {
+/** An ordinary job with the task's limits, as far as the key has them. */
+function ownInputRequest() {
 	const limits = Object.entries(task?.limits ?? {}).map(([name, value]) => [
 		name,
 		Math.min(value, highestLimits[name] ?? value),
 	]);
-	const cases = wholeSamples().map(({ name, args, stdin, expected }, i) => {
-		return { name: name ?? `Sample ${i + 1}`, args, stdin, expected };
-	});
 	return {
-		label: `trial of ${task?.name}`,
+		label: `own input for ${task?.name}`,
 		sources: sources(),
 		limits: Object.fromEntries(limits),
-		...(mode() === "samples" && cases.length ? { cases } : { stdin: $("stdin").value }),
+		stdin: $("stdin").value,
 	};
 }
 
-/** @param {TestCase} sample */
-function sampleRow(sample, index) {
-	const { name, args, stdin, expected, truncated } = sample;
-	const block = text =>
-		text === null && truncated ? small("a stored file") : textBlock(text ?? "");
-	return row(
-		[visible(name ?? `${index + 1}`), truncated ? small(" (too large to try)") : ""],
-		[args?.length ? small(visible(`Arguments: ${args.join(" ")}`)) : "", block(stdin)],
-		block(expected),
-	);
-}
+/** Neither kind of job counts as an attempt. */
+export const tryRequest = () =>
+	mode() === "input" ? ownInputRequest() : { ...submission(), try: true };
 
-/** @param {OpenTask} shown */
-function showTask({ name, limits, samples }) {
-	const time = duration(Math.min(limits.wall_ms, limits.cpu_ms));
-	$("solve-name").textContent = name;
-	$("solve-limits").textContent = `${time} and ${limits.memory_mb} MB for each test`;
-	fillRows($("sample-rows"), samples.map(sampleRow), "This task shows no samples.");
-}
+/** @param {TaskResult[]} results */
+const ownResult = results => results.find(result => !result.key_deleted);
 
-async function loadOwnRow(name, withSources) {
-	const { results } = await json(`functions/${name}/results?sources=${withSources}`);
-	return results.find(result => !result.key_deleted);
-}
-
-/** The row keeps the sources after their job has expired. */
-async function openBest(name) {
-	const best = await loadOwnRow(name, true);
-	if (task?.name !== name || !(await offer("your best attempt", { sources: best.sources })))
-		return;
+/**
+ * The result keeps the sources after their job has expired.
+ * @param {"best" | "latest"} which
+ */
+async function openKept(which) {
+	const name = task?.name;
+	const best = ownResult(await fetchResults(name, {}));
+	const kept = (which === "latest" && best?.latest) || best;
+	if (!kept || task?.name !== name) return;
+	if (!(await offer(`your ${which} attempt`, { sources: kept.sources }))) return;
 	setOrigin({ isOwn: true });
-	chooseMode();
-	reset("Your best attempt", `${best.ok} of ${best.cases} tests are ok`);
+	setMode("samples");
+	reset(`Your ${which} attempt`, `${kept.ok} of ${kept.cases} tests are ok`);
 	showAddress();
 }
 
-function standing(name, best) {
-	if (!best) return [small("You have not submitted yet.")];
-	return [
-		el(
-			"span",
-			`mark ${tone(best.status)}`,
-			best.status === "ok" ? "solved" : words(best.status),
-		),
-		el("span", "", `Your best: ${best.ok} of ${best.cases}`),
-		el("a", { href: `#jobs?function=${name}` }, count(best.attempts, "attempt")),
-		el("button", { onclick: action(() => openBest(name)) }, "Open the best"),
-	];
-}
+const openButton = which =>
+	el("button", { onclick: action(() => openKept(which)) }, `Open the ${which}`);
 
-/** @param {OpenTask} shown */
-async function showStanding(shown) {
-	const { name } = shown;
-	const results = el("a", { href: `#tasks/${name}` }, "Results");
-	let content = [small("You manage this task, so your jobs are not counted."), results];
-	if (!owns(shown)) {
-		content = await loadOwnRow(name, false).then(
-			best => standing(name, best),
-			error => [small(`Your best result is unknown. ${error.message}`)],
-		);
+/** @param {TaskWithResults} answer */
+function standing({ task, results }) {
+	if (owns(task)) {
+		const link = el("a", { href: `#tasks/${task.name}` }, "Results");
+		return [small("You manage this task, so your jobs are not counted."), link];
 	}
-	if (shown === task) $("solve-standing").replaceChildren(...content);
+	const best = ownResult(results);
+	if (!best) return [small("You have not submitted yet.")];
+	const { status, ok, cases, attempts, latest, outdated } = best;
+	return [
+		el("span", `mark ${tone(status)}`, status === "ok" ? "solved" : words(status)),
+		el("span", "", `Your best: ${ok} of ${cases}`),
+		el("a", { href: `#jobs?function=${task.name}` }, count(attempts, "attempt")),
+		openButton("best"),
+		latest && openButton("latest"),
+		outdated && small("The task has changed since this result, so a regrade may change it."),
+	].filter(Boolean);
 }
 
-/** A trial lacks the task's driver and its way to compare, which students cannot see. */
-function trialAdvice(job) {
-	if (lacksMain(job)) return "If the task calls your code itself, only Submit can run it.";
-	if (job.status === "wrong_answer") return "The task itself may compare less strictly.";
-	return job.status === "ok" ? "Submit runs all tests of the task." : "";
+/** @returns {Promise<TaskWithResults | null>} */
+async function reload() {
+	if (!task) return null;
+	const { name } = task;
+	return { task: await json(pathOf(name)), results: await fetchResults(name) };
 }
 
-function ended(job, request) {
+/** @param {TaskWithResults | null} answer */
+function showReloaded(answer) {
+	if (!task || !answer?.task.task) return;
+	setTask(answer.task);
+	fill($("solve-standing"), standing(answer));
+}
+
+function showError(error) {
+	fill($("solve-standing"), [small(`Your best result is unknown. ${error.message}`)]);
+}
+
+/** The deadline can pass or move, and a regrade can change the result, while a student works. */
+const refresh = poll($("view-run"), reload, showReloaded, showError, REFRESH_MS);
+
+/** @param {Job} job */
+function ended(job) {
+	if (job.try) {
+		advise("Try does not count as an attempt. Only Submit runs all tests of the task.");
+	} else if (!job.function && lacksMain(job)) {
+		clear();
+		say("", "Not run", "Your own input needs a main method.");
+		advise("If the task calls your code itself, choose Samples and then Try.");
+	} else if (!job.function) {
+		advise("This run used your own input, so its output was not checked.");
+	}
+	refresh();
+}
+
+function updateSetting() {
 	if (!task) return;
-	if (request.function) showStanding(task);
-	else advise(`This trial is no attempt. ${trialAdvice(job)}`);
+	const verb = mode() === "input" ? "Run" : "Try";
+	setSetting({ address: `solve/${task.name}`, verb, samples: task.samples, ended });
 }
 
-const chooseMode = () => setMode(task?.samples.length ? "samples" : "input");
-
+/** @param {Task | null} value */
 function setTask(value) {
 	task = value;
 	$("view-run").classList.toggle("solving", isSolving());
 	$("go").classList.toggle("main", !isSolving());
 	$("go").classList.toggle("framed", isSolving());
+	if (task) showHandout(task);
+	updateSetting();
 }
 
 export const leaveTask = () => setTask(null);
+
+function showBeginning() {
+	reset("Output", "Try runs your program without using an attempt.");
+	setMode("samples");
+}
 
 /** Each key has its own draft, because students share computers. */
 export async function openTask(name, signal, report) {
@@ -134,30 +151,38 @@ export async function openTask(name, signal, report) {
 	});
 	if (!stored.task) throw Error(`${name} is a function, not a task.`);
 	setTask(stored);
-	showTask(stored);
-	setSetting({ address: `solve/${stored.name}`, verb: "Try", samples: stored.samples, ended });
-	if (enter(`solve/${stored.name}/${keyName() ?? ""}`, EMPTY_PROGRAM)) {
+	if (enter(`solve/${stored.name}/${keyName() ?? ""}`, starter())) {
 		$("solve-standing").replaceChildren();
-		reset("Output", "Try runs your program without using an attempt.");
-		chooseMode();
+		// A draft without any work of the student may hold the starter files of an older version.
+		if (!isChanged() && !draftOrigin().isOwn) await offer("the starter code", starter());
+		showBeginning();
 	}
-	showStanding(stored);
+	refresh();
 }
 
 export async function openAttempt(id, signal) {
 	if (id === shownJob()) return;
 	const request = await loadRequest(id, signal);
 	await showJob(id, request, { sources: sourcesOf(request) }, signal);
-	chooseMode();
+	setMode("samples");
 }
+
+$("start-over").onclick = action(async () => {
+	if (!(await offer("the starter code", starter()))) return;
+	showBeginning();
+	showAddress();
+});
 
 $("submit").onclick = action(async () => {
 	if (isBusy()) return;
-	const isUntouched = sources().every(({ text }) => text === EMPTY_PROGRAM.source);
+	const given = formOf(starter()).files.map(file => file.text);
+	const isUntouched = sources().every(({ text }) => given.includes(text));
 	if (isUntouched) throw Error("Write a program first. Each submission counts as an attempt.");
-	await start({ function: task?.name, sources: sources(), label: labelOf(sources()) });
+	await start(submission());
+	if (!shownJob()) refresh(); // The submission was refused, perhaps because of the deadline.
 });
 
+$("mode").onchange = updateSetting;
 onAbout(about => {
 	highestLimits = about.limits;
 });

@@ -60,7 +60,7 @@ interface Setting {
 	address: string;
 	verb: string;
 	samples: TestCase[];
-	ended?: (job: Job, request: any) => void;
+	ended?: (job: Job) => void;
 }
 
 interface RunSignals {
@@ -68,11 +68,4 @@ interface RunSignals {
 	stopped: AbortSignal;
 	/** The view shows something else, so the run must not draw any more. */
 	replaced: AbortSignal;
-}
-
-interface OpenTask {
-	name: string;
-	key: string | null;
-	samples: TestCase[];
-	limits: Record<string, number>;
 }

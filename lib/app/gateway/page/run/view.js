@@ -23,7 +23,7 @@ import {
 import { preview, usesPreview } from "./preview.js";
 import { say } from "./result.js";
 import { openFunction, openJob } from "./stored.js";
-import { isSolving, leaveTask, openAttempt, openTask, trialRequest } from "./task.js";
+import { isSolving, leaveTask, openAttempt, openTask, tryRequest } from "./task.js";
 import { enter, handOver, offer } from "./workspace.js";
 
 /** @type {Address} */
@@ -102,7 +102,7 @@ async function chooseExample() {
 
 async function runOrStop() {
 	if (isBusy()) return stop();
-	const request = isSolving() ? trialRequest() : jobRequest();
+	const request = isSolving() ? tryRequest() : jobRequest();
 	const hasCode = sources().length || request["function"] || request["archive"];
 	if (!hasCode) throw Error("Write a program first.");
 	visit.abort(); // A job that is still being opened would replace this one.

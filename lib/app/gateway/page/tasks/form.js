@@ -5,8 +5,9 @@ import { confirmLoss } from "../dialog.js";
 import { $, fillText } from "../dom.js";
 import { visible } from "../format.js";
 import { listFunctions, pathOf, putFunction } from "../functions/routes.js";
-import { onAbout, owns, signedIn, userId } from "../session.js";
+import { mayDeploy, onAbout, owns, signedIn, userId } from "../session.js";
 import { getCases, setCases } from "./cases.js";
+import { readHandout, setHandout } from "./handout.js";
 import { judge, setJudge, withJudge } from "./judge.js";
 import { limitControls } from "./limits.js";
 import { mayChange } from "./requests.js";
@@ -19,7 +20,7 @@ const OF_OTHER_KEY =
 
 /** @type {About} */
 let about;
-/** @type {StoredFunction | null} the version that the form began with; null for a new task */
+/** @type {Task | null} the version that the form began with; null for a new task */
 let stored = null;
 let limits = limitControls({});
 let isChanged = false;
@@ -47,7 +48,7 @@ function keptFields(request) {
 	return kept.length ? `These fields of the task stay as they are: ${kept.join(", ")}.` : "";
 }
 
-/** @param {StoredFunction | null} task */
+/** @param {Task | null} task */
 function fillForm(task) {
 	const request = task?.request ?? {};
 	saving.abort();
@@ -56,6 +57,7 @@ function fillForm(task) {
 	$("tasks-form-title").textContent = task ? `Change ${task.name}` : "New task";
 	$("tasks-name").value = task?.name ?? "";
 	$("tasks-name").disabled = $("tasks-name-field").hidden = task !== null;
+	setHandout(task);
 	setJudge(request);
 	setCases(request.cases ?? (task ? [] : null));
 	limits = limitControls(request.limits ?? {}, about.limits);
@@ -65,7 +67,7 @@ function fillForm(task) {
 }
 
 async function fetchForChange(name) {
-	/** @type {StoredFunction} */
+	/** @type {Task} */
 	const task = await json(pathOf(name));
 	if (!task.task) throw Error(`${name} is a function, not a task. See the Functions view.`);
 	if (!owns(task)) throw Error(`Only the owner of ${name} may change it.`);
@@ -94,6 +96,8 @@ export async function openForm(name) {
 	showInstead("Loading…");
 	try {
 		await signedIn;
+		if (!mayDeploy())
+			throw Error("Your API key can solve tasks, but cannot create or change them.");
 		const task = name ? await fetchForChange(name) : null;
 		if (location.hash !== hash) return;
 		fillForm(task);
@@ -133,6 +137,7 @@ async function readForm() {
 	const chosen = limits.read();
 	return {
 		...request,
+		...readHandout(),
 		cases: cases.length ? cases : undefined,
 		limits: Object.keys(chosen).length ? chosen : undefined,
 		private: true,

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The controls for the way to judge: a comparison, a checker, or JUnit tests.
-import { readText } from "../decode.js";
-import { $, el, fillRows, fillText, row, small } from "../dom.js";
-import { count, visible } from "../format.js";
+import { $ } from "../dom.js";
+import { javaFiles } from "./java.js";
 
 const JUDGES = {
 	expected: { hint: "The output of each case is compared with the expected one." },
@@ -32,28 +31,14 @@ let sources = {};
 
 export const judge = () => $("tasks-judge").value;
 
-/** @param {TaskSource} source */
-function sourceRow(source, index) {
-	const name = visible(source.name ?? `Source ${index + 1}`);
-	const onclick = () => {
-		sources[judge()].splice(index, 1);
-		$("tasks-java-add").focus();
-		$("tasks-judge").dispatchEvent(new Event("input", { bubbles: true }));
-	};
-	const lines = count(source.text.trimEnd().split("\n").length, "line");
-	return row(
-		[el("code", "", name), " ", small(lines)],
-		el(
-			"button",
-			{ type: "button", ariaLabel: `Remove ${name}`, value: index, onclick },
-			"Remove",
-		),
-	);
-}
+const showFiles = javaFiles("tasks-java", () => ({
+	list: sources[judge()] ?? [],
+	textIfEmpty: JUDGES[judge()].textIfEmpty,
+}));
 
 /** The browser does not check a disabled control, so a hidden one cannot block the form. */
 function show() {
-	const { hint, title, textIfEmpty } = JUDGES[judge()];
+	const { hint, title } = JUDGES[judge()];
 	const byWords = $("tasks-compare").value === "words";
 	$("tasks-judge-hint").textContent = hint;
 	$("tasks-compare-hint").textContent = COMPARE_HINTS[$("tasks-compare").value];
@@ -63,8 +48,7 @@ function show() {
 	$("tasks-comparison").hidden = judge() !== "expected";
 	$("tasks-tolerance-field").hidden = !byWords;
 	$("tasks-tolerance").disabled = !byWords || judge() !== "expected";
-	fillText($("tasks-java-problem"), "");
-	fillRows($("tasks-java-rows"), (sources[judge()] ?? []).map(sourceRow), textIfEmpty);
+	showFiles();
 }
 
 /** @param {FunctionRequest} request */
@@ -115,25 +99,4 @@ export function withJudge(stored) {
 	return { ...request, support: files, junit: true };
 }
 
-/**
- * A file replaces the source with its name, also in a package's folder.
- * @param {File[]} files
- */
-async function addFiles(files) {
-	const list = sources[judge()];
-	const texts = await Promise.all(files.map(readText));
-	files.forEach(({ name }, i) => {
-		const index = list.findIndex(source => source.name?.split("/").at(-1) === name);
-		if (index < 0) list.push({ name, text: texts[i] });
-		else list[index] = { name: list[index].name, text: texts[i] };
-	});
-	show();
-}
-
 $("tasks-judge").oninput = $("tasks-compare").oninput = show;
-$("tasks-java-add").onclick = () => $("tasks-java-files").click();
-$("tasks-java-files").onchange = () => {
-	const files = [...($("tasks-java-files").files ?? [])];
-	$("tasks-java-files").value = ""; // The same files can be chosen again.
-	addFiles(files).catch(error => fillText($("tasks-java-problem"), error.message));
-};

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The list of tasks. An owner sees how the class does, and a student the own best result.
 import { $, el, fillRows, row, small, wide } from "../dom.js";
-import { date } from "../format.js";
+import { date, dateWithZone } from "../format.js";
 import { ownerName } from "../functions/owner.js";
 import { poll } from "../poll.js";
-import { keyName, owns, signedIn } from "../session.js";
+import { keyName, mayDeploy, owns, signedIn } from "../session.js";
 import { fetchResults, fetchTasks } from "./requests.js";
-import { progress, verdict } from "./results.js";
+import { progress, staleMark, verdict } from "./results.js";
 import { offerSheet } from "./sheet.js";
 
 // Each task needs a request for its results, so a refresh reads only some of them.
@@ -42,8 +42,14 @@ async function load() {
 function resultOf(task) {
 	const rows = results.get(task.name);
 	if (!rows) return null;
-	if (owns(task)) return rows.length ? progress(rows) : small("No submissions yet");
-	return rows.length ? verdict(rows[0]) : small("Not tried yet");
+	if (!rows.length) return small(owns(task) ? "No submissions yet" : "Not submitted yet");
+	return [...(owns(task) ? [progress(rows)] : verdict(rows[0])), " ", staleMark(rows)];
+}
+
+/** @param {ListedFunction} task */
+function stateOf({ access, closed, deadline }) {
+	if (access === "owner" || closed) return small("closed");
+	return deadline ? small(`due ${dateWithZone(deadline)}`) : null;
 }
 
 /** @param {ListedFunction} task */
@@ -53,7 +59,7 @@ function taskRow(task) {
 	const hasRow = !owns(task) && results.get(name)?.length;
 	const details = { href: `#tasks/${name}`, ariaLabel: `Details of ${name}` };
 	return row(
-		[el("a", { href }, name), " ", task.access === "owner" ? small("closed") : null],
+		[el("a", { href }, name), " ", stateOf(task)],
 		resultOf(task),
 		wide(ownerName(task) ?? small("administrator")),
 		wide(date(task.created)),
@@ -63,10 +69,10 @@ function taskRow(task) {
 
 /** @param {ListedFunction[]} tasks */
 function show(tasks) {
-	const textIfEmpty =
-		"No tasks yet. A task tests the programs of students with hidden cases. " +
-		"As a teacher, choose New task.";
-	fillRows($("tasks-rows"), tasks.map(taskRow), textIfEmpty);
+	const advice = mayDeploy()
+		? "A task tests the programs of students with hidden cases. As a teacher, choose New task."
+		: "They appear here when your teacher publishes them.";
+	fillRows($("tasks-rows"), tasks.map(taskRow), `No tasks yet. ${advice}`);
 	offerSheet(tasks.filter(owns));
 	// Every key may store a task, but a student comes to solve one.
 	$("tasks-new").className = `end deploys ${tasks.every(owns) ? "main" : "framed"}`;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The requests that the parts of the Tasks view share.
 import { json } from "../api.js";
+import { count } from "../format.js";
 import { listFunctions, mayUse, pathOf } from "../functions/routes.js";
 import { isAdmin, signedIn } from "../session.js";
 
@@ -24,6 +25,16 @@ export async function fetchResults(name, parameters = { sources: "false" }) {
 		if (page.next === null) return results;
 		query.set("after", page.next);
 	}
+}
+
+/** The warning before a function is deleted. It is empty if the function has no results. */
+export async function lossOfResults(name) {
+	const { length } = await fetchResults(name).catch(error => {
+		if (error.status !== 400) throw error;
+		return []; // It is not a task.
+	});
+	if (!length) return "";
+	return `The results and source code of ${count(length, "student")} are deleted permanently.`;
 }
 
 /** @param {FunctionRequest} request */

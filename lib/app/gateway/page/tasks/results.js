@@ -17,28 +17,42 @@ let results = [];
 let order = { field: "key", sign: 1 };
 
 /** @param {TaskResult} result */
-const remark = result => (result.key_deleted ? "key deleted" : "");
+function remark(result) {
+	const flags = ["key_deleted", "outdated", "regrading"].filter(flag => result[flag]);
+	return flags.map(words).join(", ");
+}
 
 /** @param {TaskResult[]} rows */
 export function progress(rows) {
 	const solved = rows.filter(result => result.status === "ok").length;
-	return `Solved by ${solved} of ${count(rows.length, "student")}`;
+	return `${count(rows.length, "student")} submitted, ${solved} solved it`;
 }
 
-/** @param {TaskResult} result */
+/** @param {Mark} mark */
 export function verdict({ status, ok, cases }) {
 	const figures = small(cases ? `${ok} of ${count(cases, "case")}` : "");
 	return [el("span", `mark ${tone(status)}`, words(status)), " ", figures];
 }
 
+/**
+ * Says if these results are about to change, or come from an older version of the task.
+ * @param {TaskResult[]} rows
+ */
+export function staleMark(rows) {
+	if (rows.some(result => result.regrading)) return el("span", "mark busy", "regrading");
+	return rows.some(result => result.outdated) ? el("span", "mark busy", "outdated") : "";
+}
+
 /** @param {TaskResult} result */
 function resultRow(result) {
-	const { key, job, attempts } = result;
+	const { key, job, attempts, latest } = result;
 	const name = taskName;
 	const href = `#jobs?function=${name}&key=${key}`;
 	const tries = count(attempts, "attempt");
 	const onclick = action(() => showSource(name, key, job));
-	const notes = [remark(result), visible(result.label ?? "")].filter(Boolean);
+	const notes = [result.key_deleted && "key deleted", visible(result.label ?? "")].filter(
+		Boolean,
+	);
 	return row(
 		[
 			el("b", "", key),
@@ -46,7 +60,8 @@ function resultRow(result) {
 			small(notes.join(" · ")),
 			el("small", "narrow", el("a", { href, ariaLabel: `${tries} of ${key}` }, tries)),
 		],
-		verdict(result),
+		[...verdict(result), " ", staleMark([result])],
+		el("td", "wide", ...(latest ? verdict(latest) : [small("the same")])),
 		wide(el("a", { href, ariaLabel: `${tries} of ${key}` }, `${attempts}`)),
 		wide(date(result.submitted)),
 		wide(result.version),

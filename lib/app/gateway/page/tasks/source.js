@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Shows the sources of a student's best attempt. They outlast its job.
-import { $, el } from "../dom.js";
-import { visible } from "../format.js";
+// Shows the sources of a student's best and latest attempts. They outlast their jobs.
+import { $, el, small } from "../dom.js";
+import { date, visible, words } from "../format.js";
 import { download } from "../transfer.js";
 import { fetchResults } from "./requests.js";
 
@@ -27,12 +27,26 @@ function sourceCard({ name, text }, index) {
 	);
 }
 
+/**
+ * @param {string} title
+ * @param {Attempt} attempt
+ */
+function attemptNodes(title, { status, ok, cases, submitted, version, sources = [] }) {
+	const facts = [words(status), `${ok} of ${cases}`, date(submitted), `version ${version}`];
+	return [
+		el("p", "", el("b", "", title), " ", small(facts.join(" · "))),
+		...sources.map(sourceCard),
+	];
+}
+
 /** The job tells a deleted key from a new one with the same name. */
 export async function showSource(task, key, job) {
-	const rows = await fetchResults(task, { key });
-	const sources = rows.find(result => result.job === job)?.sources;
-	if (!sources) throw Error(`${key} has just sent a better attempt. Choose Source again.`);
-	$("tasks-source-title").textContent = `Best attempt of ${key}`;
-	$("tasks-source-files").replaceChildren(...sources.map(sourceCard));
+	const best = (await fetchResults(task, { key })).find(result => result.job === job);
+	if (!best) throw Error(`The result of ${key} has just changed. Choose Source again.`);
+	$("tasks-source-title").textContent = `Source code of ${key}`;
+	$("tasks-source-files").replaceChildren(
+		...attemptNodes("Best attempt", best),
+		...(best.latest ? attemptNodes("Latest attempt", best.latest) : []),
+	);
 	$("tasks-source").showModal();
 }

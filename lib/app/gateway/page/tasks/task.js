@@ -3,17 +3,20 @@
 import { json, request } from "../api.js";
 import { confirmLoss, showForm } from "../dialog.js";
 import { $, action, fillText } from "../dom.js";
-import { count, duration } from "../format.js";
+import { count, dateWithZone, duration } from "../format.js";
 import { ownerName, transferForm } from "../functions/owner.js";
 import { pathOf, putFunction } from "../functions/routes.js";
 import { poll } from "../poll.js";
-import { isAdmin, keyName, owns } from "../session.js";
+import { isAdmin, keyName, mayDeploy, owns } from "../session.js";
 import { copy } from "../transfer.js";
-import { fetchResults, fetchTasks, mayChange } from "./requests.js";
+import { showRegrade, startRegrade } from "./regrade.js";
+import { fetchResults, fetchTasks, lossOfResults, mayChange } from "./requests.js";
 import { showResults } from "./results.js";
 
 const HINT_OPEN = "Each student needs a key of their own, which an administrator creates.";
 const HINT_CLOSED = "Students cannot submit until you choose Reopen.";
+const HINT_LATE =
+	"The deadline has passed. To accept submissions again, choose Change and move it.";
 
 let name = "";
 let isClosed = false;
@@ -48,7 +51,8 @@ function facts(task) {
 	const { cpu_ms, memory_mb } = task.limits;
 	const limits = [`${duration(cpu_ms)} of CPU time`, `${memory_mb} MB of memory`];
 	const owner = isAdmin() && task.key && `owned by ${ownerName(task)}`;
-	return [`Version ${task.version}`, ...testsOf(task), ...limits, owner]
+	const deadline = task.deadline && `due ${dateWithZone(task.deadline)}`;
+	return [`Version ${task.version}`, ...testsOf(task), ...limits, deadline, owner]
 		.filter(Boolean)
 		.join(" · ");
 }
@@ -60,23 +64,25 @@ function showProblem(text, tone = "") {
 
 function showParts(task) {
 	$("tasks-about").hidden = $("tasks-results").hidden = !task;
-	$("tasks-actions").hidden = !task || !owns(task);
-	$("tasks-closed").hidden = task?.access !== "owner";
+	$("tasks-actions").hidden = !task || !owns(task) || !mayDeploy();
+	$("tasks-closed").hidden = task?.access !== "owner" && !task?.closed;
 }
 
-/** @param {{task: Task, results: TaskResult[]} | null} answer */
+/** @param {TaskWithResults | null} answer */
 function show(answer) {
 	showParts(answer?.task);
 	showProblem(answer ? "" : "There is no such task, or its owner has closed it.");
 	if (!answer) return;
 	const { task, results } = answer;
 	isClosed = task.access === "owner";
+	const hint = isClosed ? HINT_CLOSED : task.closed ? HINT_LATE : HINT_OPEN;
 	fillText($("tasks-facts"), facts(task));
-	fillText($("tasks-hint"), !owns(task) ? "" : isClosed ? HINT_CLOSED : HINT_OPEN);
+	fillText($("tasks-hint"), owns(task) ? hint : "");
 	fillText($("tasks-access"), isClosed ? "Reopen" : "Close task");
 	$("tasks-change").hidden = !mayChange(task);
 	$("tasks-transfer").hidden = !isAdmin();
 	showResults(task, results);
+	showRegrade(task, results);
 }
 
 /** The results stay through an outage, but not after a refusal. */
@@ -109,7 +115,10 @@ async function transfer() {
 
 async function remove() {
 	const doomed = name;
-	const text = "The results of all students and their sources are deleted, too.";
+	const loss = await lossOfResults(doomed);
+	const text = loss
+		? `${loss} To keep them, close the task instead.`
+		: "The task has no results. Its tests and all its versions are deleted.";
 	const submit = () => request(pathOf(doomed), { method: "DELETE" });
 	if (!(await confirmLoss(`Delete the task ${doomed}?`, text, "Delete", submit))) return;
 	location.hash = "tasks";
@@ -120,4 +129,5 @@ $("tasks-copy").onclick = () => copy($("tasks-link").value, "The link for studen
 $("tasks-change").onclick = () => (location.hash = `tasks/${name}/change`);
 $("tasks-access").onclick = action(toggleAccess);
 $("tasks-transfer").onclick = action(transfer);
+$("tasks-regrade").onclick = action(() => startRegrade(name).finally(refresh));
 $("tasks-delete").onclick = action(remove);

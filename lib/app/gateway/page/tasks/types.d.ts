@@ -12,6 +12,10 @@ interface Controls {
 	"tasks-case-files": HTMLInputElement;
 	"tasks-case-folder": HTMLInputElement;
 	"tasks-java-files": HTMLInputElement;
+	"tasks-starter-files": HTMLInputElement;
+	"tasks-statement": HTMLTextAreaElement;
+	"tasks-deadline": HTMLInputElement;
+	"tasks-regrade-progress": HTMLProgressElement;
 	"tasks-source": HTMLDialogElement;
 }
 
@@ -23,7 +27,10 @@ type RunLimits = Record<string, number>;
 
 interface Task extends StoredFunction {
 	limits: RunLimits;
-	samples: object[];
+	samples: TestCase[];
+	junit?: true;
+	statement?: string;
+	starter?: Source[];
 }
 
 interface TaskSource {
@@ -40,15 +47,40 @@ interface TaskCase extends Record<string, any> {
 	files?: { name: string; text?: string | Blob }[];
 }
 
-/** The best attempt of a student. */
-interface TaskResult extends Record<"ok" | "cases" | "attempts" | "version", number> {
-	key: string;
-	key_deleted?: true;
-	job: string;
+interface Mark extends Record<"ok" | "cases", number> {
 	status: string;
+}
+
+interface Attempt extends Mark {
+	version: number;
+	job: string;
 	label: string | null;
 	submitted: string;
 	sources?: TaskSource[];
+}
+
+/** The best attempt of a student. */
+interface TaskResult extends Attempt {
+	key: string;
+	key_deleted?: true;
+	attempts: number;
+	outdated?: true;
+	regrading?: true;
+	/** Present if the latest attempt is not the best one. */
+	latest?: Attempt;
+}
+
+interface TaskWithResults {
+	task: Task;
+	results: TaskResult[];
+}
+
+/** A regrade that this tab has started. When it finishes, its changes replace the marks before. */
+interface Regrade {
+	before?: Record<string, Mark>;
+	changes?: { key: string; before: Mark; after: Mark }[];
+	/** The creation time of the task's newest version when the regrade finished. */
+	created?: string;
 }
 
 /** The chosen files of one case: by their suffixes, and those of the folder NAME.files. */
