@@ -47,6 +47,7 @@ fuzz_targets = \
 	%D%/fuzz_state \
 	%D%/fuzz_step \
 	%D%/fuzz_store \
+	%D%/fuzz_task_files \
 	%D%/fuzz_tests \
 	%D%/fuzz_transfer \
 	%D%/fuzz_voters
@@ -107,6 +108,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_dotenv_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_manifest_SOURCES = %D%/fuzz_manifest.c $(fuzz_replay)
 %C%_fuzz_manifest_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_fuzz_task_files_SOURCES = %D%/fuzz_task_files.c $(fuzz_replay)
+%C%_fuzz_task_files_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_events_SOURCES = %D%/fuzz_events.c $(fuzz_replay)
 %C%_fuzz_events_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_init_SOURCES = %D%/fuzz_init.c $(fuzz_replay)

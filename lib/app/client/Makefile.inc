@@ -46,6 +46,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/settings.c \
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
+	%D%/commands/undeploy.c \
 	%D%/commands/voters.c \
 	%D%/commands/watch.c \
 	%D%/commands/watch_files.c %D%/commands/watch_files.h \
@@ -79,9 +80,11 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/input/manifest.c %D%/input/manifest.h \
 	%D%/input/maven.c %D%/input/maven.h \
 	%D%/input/package.c %D%/input/package.h \
+	%D%/input/package_yaml.c %D%/input/package_yaml.h \
 	%D%/input/project.c %D%/input/project.h \
 	%D%/input/text.c %D%/input/text.h \
 	%D%/input/walk.c %D%/input/walk.h \
+	%D%/input/zip_sources.c %D%/input/zip_sources.h \
 	%D%/input/zip_writer.c %D%/input/zip_writer.h \
 	%D%/login/saved.c %D%/login/saved.h \
 	%D%/login/target.c %D%/login/target.h \

@@ -177,9 +177,12 @@ static const struct command {
 	 "default is the version before the newest. Variables and aliases do not change.",
 	 .topic = DEPLOY, .summary = "Restore an earlier version of a function",
 	 .example = "rollback shop 3"},
-	{"undeploy", client_undeploy, 1, 1, 0, 0,
-	 " NAME", "undeploy takes the name of one function",
-	 "Delete a function with all its versions.",
+	{"undeploy", client_undeploy, 1, 1, 0, CLIENT_FORCE,
+	 " NAME [--force]", "undeploy takes the name of one function",
+	 "Delete a function with all its versions and settings. For a task, this also\n"
+	 "deletes the students' results and submitted sources, so on a terminal the\n"
+	 "command asks first, unless you pass --force. To close a task and keep its\n"
+	 "results, use update --deadline instead.",
 	 .topic = DEPLOY, .summary = "Delete a function",
 	 .example = "undeploy shop"},
 	{"call", client_call, 1, 2, 0, CLIENT_CALL,
@@ -379,10 +382,13 @@ static int refuse_option(const struct command *command, const char *option)
 	return CLIENT_EXIT_USAGE;
 }
 
-/* init and update refer to the help of deploy for its long list of options. */
+/*
+ * init and update refer to the help of deploy for its long list of options. The help of
+ * undeploy describes its own meaning of --force.
+ */
 static uint64_t described_groups(const struct command *command)
 {
-	if (command->run == client_init)
+	if (command->run == client_init || command->run == client_undeploy)
 		return 0;
 	return command->run == client_update ? CLIENT_UPDATE : command->groups;
 }

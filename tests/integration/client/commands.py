@@ -25,6 +25,7 @@ OK = answer({"status": "ok"})
 NO_LEADER = problem(503, "no_leader", "there is no leader")
 RUNNING = ("job", {"status": "running", "started": "first"})
 DIAGNOSTICS = [{"line": 3, "column": 9, "severity": "error", "message": "bad"}]
+NO_KNOWN_ENCODING = SOURCE.encode("latin-1") + b"\x81"  # Windows-1252 lacks this byte
 MARKED = ["utf-8", "utf-16-le", "utf-16-be", "utf-32-le", "utf-32-be"]
 
 
@@ -76,7 +77,7 @@ class Submit(InFolder):
             Path("A.java").write_bytes(data)
             body = client("submit A.java", CREATED).requests[0].json()
             self.assertEqual(body["sources"][0]["text"], SOURCE)
-        Path("A.java").write_bytes(b"\n" + SOURCE.encode("latin-1"))
+        Path("A.java").write_bytes(b"\n" + NO_KNOWN_ENCODING)
         self.assertIn("A.java:2: byte 0xf6", client("submit A.java", code=2).err)
 
     def test_retries_have_one_key_and_commands_differ(self) -> None:
@@ -129,7 +130,7 @@ class Run(InFolder):
         self.assertIn("400: main must", client("run A.java --main .", other, code=125).err)
 
     def test_a_form_keeps_all_bytes(self) -> None:
-        for source in [SOURCE.encode("latin-1"), SOURCE.encode("utf-16"), b"", b"x" * (9 << 20)]:
+        for source in [NO_KNOWN_ENCODING, SOURCE.encode("utf-16"), b"", b"x" * (9 << 20)]:
             Path("A.java").write_bytes(source)
             self.assertEqual(client("run A.java", OK).requests[0].body, source)
             body = client("run A.java -- \udcff", OK, stdin=b"\0\xfe").requests[0].body
@@ -555,9 +556,10 @@ class FunctionsAndKeys(InFolder):
         self.assertIn("A.java:3:9: error: bad", client("deploy f A.java", refusal, code=126).err)
 
     def test_undeploy(self) -> None:
-        run = client("undeploy f", answer(b"", 204))
-        self.assertEqual((run.requests[0].line, run.out, run.err), ("DELETE /functions/f", b"", ""))
-        client("undeploy f", problem(404, "not_found", "no such function"), code=125)
+        run = client("undeploy f", problem(400, "bad_request", "no task"), answer(b"", 204),
+                     terminal=True)
+        self.assertEqual((run.requests[1].line, run.out), ("DELETE /functions/f", b""))
+        client("undeploy f", *[problem(404, "not_found", "no such function")] * 2, code=125)
         self.assertIn("all versions", client("undeploy f@2", code=2).err)
 
     def test_call(self) -> None:

@@ -80,18 +80,18 @@ class Cases(InFolder):
         super().setUp()
         write({f"p/data/{case}.{suffix}": suffix for suffix in ["in", "ans"]
                for case in ["sample/1", "secret/large/1", "secret/small"]})
-        write({"p/problem.yaml": "name: p\n"})
+        write({"p/problem.yaml": "name: p\ntype: [pass-fail]\nlimits:\n# memory: 1\n"})
 
     def test_a_package_is_read_as_it_is(self) -> None:
         write({"p/data/sample/1.out": "example", "p/data/invalid_input/1.in": "",
                "p/data/valid_output/1.in": "", "p/submissions/1.in": "",
-               "p/data/secret/test_group.yaml": "max_score: 3\n"})
+               "p/data/secret/test_group.yaml": "input_validator_args: [a]\nargs: []\n"})
         for folder in ["p", "p/", "p/data"]:
             run = client(f"deploy f --cases {folder} --ignore-case", STORED)
             self.assertEqual((run.err, run.requests[0].json()["cases"]), ("", [
                 {"name": "sample/1", "stdin": "in", "expected": "ans", "sample": True},
-                {"name": "secret/small", "stdin": "in", "expected": "ans"},
-                {"name": "secret/large/1", "stdin": "in", "expected": "ans"}]))
+                {"name": "secret/large/1", "stdin": "in", "expected": "ans"},
+                {"name": "secret/small", "stdin": "in", "expected": "ans"}]))
 
     def test_without_problem_yaml_each_omission_is_named(self) -> None:
         write({"d/secret/1.in": "", "d/secret/1.ans": "", "d/secret/1.out": "",
@@ -108,7 +108,7 @@ class Cases(InFolder):
 
     def test_what_has_no_effect_is_named(self) -> None:
         write({"p/data/secret/lone.in": "", "p/data/secret/other/1.txt": "",
-               "p/data/secret/small.yaml": "hint: a\r\nargs: [b]\r\n",
+               "p/data/secret/small.yaml": "description: a\r\nargs: [b]\r\n",
                "p/data/sample/2.interaction": ""})
         lines = client("submit A.java --cases p", CREATED).err.splitlines()
         self.assertEqual([line.removeprefix("jsl-client: ") for line in lines], [
@@ -125,23 +125,47 @@ class Cases(InFolder):
                          "no effect: validation: custom interactive\n.*validator .* is not used")
         self.assertNotIn("not used", client("deploy f --cases p --checker A.java", STORED).err)
 
+    def test_settings_are_named_in_any_yaml_style(self) -> None:
+        for text, message in [("type:\n  - pass-fail\n  - interactive", "[pass-fail, interactive]"),
+                              ('{"limits": {"memory": 64}}', "no effect: limits: {memory: 64}"),
+                              ("future: &a [*a, *a]", "no effect: future: [[["),
+                              ("type: [", "is not valid YAML")]:
+            write({"p/problem.yaml": text})
+            self.assertIn(message, client("deploy f --cases p", STORED).err)
+
+    def test_unused_parts_are_named_unless_an_option_replaces_them(self) -> None:
+        write({"p/include/java/H.java": "", "p/graders/g": "", "p/statement/problem.md": "",
+               "p/data/secret/small.hint": ""})
+        self.assertRegex(client("deploy f --cases p", STORED).err,
+                         "(?s)small.hint.*include/.*--support.*graders/.*--statement")
+        self.assertNotRegex(client("submit A.java --cases p --support p/include", CREATED).err,
+                            "include|statement")
+
+    def test_only_a_package_has_lexicographic_order(self) -> None:
+        write({f"q/data/secret/{case}.in": "" for case in ["2", "10", "a-b", "a/1"]})
+        self.assertEqual(names(deploy("--cases q/data")["cases"]),
+                         ["secret/2", "secret/10", "secret/a-b", "secret/a/1"])
+        write({"q/problem.yaml": ""})
+        self.assertEqual(names(deploy("--cases q/data")["cases"]),
+                         ["secret/10", "secret/2", "secret/a/1", "secret/a-b"])
+
     def test_files_of_a_case_join_the_shared_ones(self) -> None:
         write({"p/data/secret/small.files/a": "own", "p/data/secret/small.files/d/2.in": "x",
                "a": "shared", "b": "shared"})
         cases = deploy("--cases p --file a --file b")["cases"]
-        self.assertEqual([case.get("files") for case in cases], [None, [
+        self.assertEqual([case.get("files") for case in cases], [None, None, [
             {"name": "a", "text": "own"}, {"name": "d/2.in", "text": "x"},
-            {"name": "b", "text": "shared"}], None])
+            {"name": "b", "text": "shared"}]])
 
     def test_patterns_choose_samples_and_limits(self) -> None:
         def field(words: str, name: str) -> list[Any]:
             return [case.get(name) for case in deploy("--cases p " + words)["cases"]]
 
-        self.assertEqual(field("--sample */small", "sample"), [None, True, None])
+        self.assertEqual(field("--sample */small", "sample"), [None, None, True])
         self.assertEqual(field("--sample=", "sample"), [None, None, None])
         self.assertEqual(field("--case-limit secret:cpu-ms=5 --case-limit */large/:cpu-ms=7 "
                                "--case-limit */large:memory-mb=64", "limits"),
-                         [None, {"cpu_ms": 5}, {"cpu_ms": 7, "memory_mb": 64}])
+                         [None, {"cpu_ms": 7, "memory_mb": 64}, {"cpu_ms": 5}])
         job = client("submit A.java --cases p", CREATED).requests[0].json()
         self.assertNotIn("sample", job["cases"][0])
 
@@ -187,6 +211,30 @@ class Marks(InFolder):
                  {"name": "a", "status": "exception", "sample": True, "stderr": "trace"}]
         self.assertIn("stderr of case a:\ntrace\n",
                       client("show j1", stream(end("wrong_answer", cases=cases)), code=1).err)
+
+
+class Deletion(unittest.TestCase):
+    RESULTS = answer({"results": [{}], "next": "a", "total": 30})
+    DELETED = answer(b"", 204)
+
+    def test_a_terminal_is_asked_unless_forced(self) -> None:
+        for typed in b"\n", b"no\n", b"\4":
+            run = client("undeploy f", self.RESULTS, terminal=True, stdin=typed, code=1)
+            self.assertIn(b"sources of 30 students", run.out)
+        client("undeploy f", self.RESULTS, self.DELETED, terminal=True, stdin=b"y\n")
+        client("undeploy f --force", self.RESULTS, self.DELETED, terminal=True)
+        client("undeploy f", answer({"results": [], "next": None}), self.DELETED, terminal=True)
+
+    def test_a_script_is_told_what_it_has_deleted(self) -> None:
+        for cursor, amount in (None, "2"), ("a", "more than 2"):
+            run = client("undeploy f", answer({"results": [{}, {}], "next": cursor}), self.DELETED)
+            self.assertEqual(run.out, b"")
+            self.assertIn(f"sources of {amount} students", run.err)
+
+    def test_unknown_results_stop_only_a_terminal(self) -> None:
+        failure = problem(503, "no_leader", "there is no leader")
+        client("undeploy f", failure, terminal=True, code=125)
+        self.assertEqual(client("undeploy f", failure, self.DELETED).err, "")
 
 
 def output(name: str, size: int = 2, **more: object) -> dict[str, object]:

@@ -106,6 +106,23 @@ void client_mute_complaints(bool muted)
 	is_muted = muted;
 }
 
+bool client_is_interactive(void)
+{
+	return isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1;
+}
+
+bool client_confirm(const char *question)
+{
+	char answer[80];
+
+	fprintf(stderr, "%s [y/N] ", question);
+	if (fgets(answer, sizeof(answer), stdin) == NULL) {
+		fputc('\n', stderr);
+		return false;
+	}
+	return strcasecmp(answer, "y\n") == 0 || strcasecmp(answer, "yes\n") == 0;
+}
+
 const char *client_last_complaint(void)
 {
 	return complaint;

@@ -46,6 +46,12 @@ void client_mute_complaints(bool muted);
 /** The text of the latest client_complain(), valid until the next one. */
 const char *client_last_complaint(void);
 
+/** Whether a user can be asked, because stdin and stderr are terminals. */
+bool client_is_interactive(void);
+
+/** Ask @question on stderr. Only "y" or "yes" confirms it. */
+bool client_confirm(const char *question);
+
 /** @text for one line of stdout (given), with all its control characters shown. */
 char *client_inline(const char *text);
 

@@ -353,17 +353,10 @@ int client_update(const struct client *c, const struct client_line *line)
 /* A script is never asked. */
 static bool confirm_end_of_server(const char *name)
 {
-	char answer[80];
-
-	if (isatty(STDIN_FILENO) != 1 || isatty(STDERR_FILENO) != 1)
+	if (!client_is_interactive())
 		return true;
 	client_complain("without --server, %s will no longer run as a server", name);
-	fputs("Deploy anyway? [y/N] ", stderr);
-	if (fgets(answer, sizeof(answer), stdin) == NULL) {
-		fputc('\n', stderr);
-		return false;
-	}
-	return strcasecmp(answer, "y\n") == 0 || strcasecmp(answer, "yes\n") == 0;
+	return client_confirm("Deploy anyway?");
 }
 
 static int replace_version(const struct client *c, const struct client_resolved *resolved,

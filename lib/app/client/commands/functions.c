@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* jsl-client undeploy and functions. */
+/* jsl-client functions. */
 
 #include "config.h"
 
@@ -17,16 +17,6 @@
 #include "app/client/output/table.h"
 #include "app/client/output/task.h"
 #include "base/cleanup.h"
-
-int client_undeploy(const struct client *c, const struct client_line *line)
-{
-	if (strchr(line->words[1], '@') == NULL)
-		return client_delete(c, "/functions/", line->words[1]);
-	client_complain(
-		"%s: undeploy deletes all versions, so name the function without one",
-		line->words[1]);
-	return CLIENT_EXIT_USAGE;
-}
 
 static const struct client_table function_table = {
 	.columns = {

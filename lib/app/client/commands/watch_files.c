@@ -93,6 +93,8 @@ static void add_line(struct client_snapshot *s, const struct client_line *line)
 	add_path(s->files, client_string(line->options, "statement", ""));
 	add_list(s->files, project.files);
 	add_list(s->files, project.jars);
+	if (project.zip != NULL)
+		add_path(s->files, project.zip);
 	add_list(s->files, client_option(line, "env-file"));
 	if (client_option(line, "cases") != NULL)
 		add_directory(s->files, client_string(line->options, "cases", ""));

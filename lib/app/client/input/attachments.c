@@ -342,7 +342,7 @@ bool client_attachments_renew(struct client_attachments *a, const char *refusal)
 		struct client_attachment *x = &a->all[i];
 		const char *sha256 = client_string(x->place.object, x->place.file, NULL);
 
-		if (x->state != UPLOADED || x->was_gone ||
+		if (x->state != UPLOADED || x->was_gone || sha256 == NULL ||
 		    strstr(refusal, sha256) == NULL)
 			continue;
 		x->state = DUE;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The request of a run, a job or a function; see body.h. JSON carries UTF-8, so sources
- * are converted here, by the rules that the gateway applies to those of a form.
+ * are converted here, by the rules that the gateway applies to those of a form. The
+ * gateway never guesses Windows-1252, so such a source is converted for a form too.
  */
 
 #include "config.h"
@@ -109,20 +110,38 @@ static int convert_source(json_t *source, const json_t *local)
 	return r;
 }
 
+/* Like client_file_read(), but @local may also come from a zip. */
+static int read_source(const json_t *local, size_t max, char **ret_data, size_t *ret_len)
+{
+	const json_t *text = json_object_get(local, "text");
+	size_t len = json_string_length(text);
+
+	if (text == NULL)
+		return client_file_read(client_string(local, "path", ""), max, ret_data,
+					ret_len);
+	if (len > max)
+		return -EFBIG;
+	*ret_data = memcpy(client_alloc(len + 1), json_string_value(text), len + 1);
+	*ret_len = len;
+	return 0;
+}
+
 static int add_source(struct client_body *b, json_t *sources, const json_t *local)
 {
 	const char *path = client_string(local, "path", "");
 	jsl_autofree char *data = NULL;
-	json_t *source;
+	json_t *source, *converted;
 	size_t len = 0;
 
-	if (check_read(client_file_read(path, b->data.room, &data, &len), path,
+	if (check_read(read_source(local, b->data.room, &data, &len), path,
 		       "all sources together", max_mb(b)) != 0)
 		return CLIENT_EXIT_USAGE;
 	b->data.room -= len;
 	b->reads_input |= reads_input(data);
+	converted = client_decode_legacy((struct jsl_bytes){data, len}, path);
 	source = json_pack("{s:O*,s:o}", "name", source_name(sources, local), "text",
-			   json_stringn_nocheck(data, len));
+			   converted != NULL ? converted
+					     : json_stringn_nocheck(data, len));
 	json_array_append_new(sources, source);
 	return b->is_form ? 0 : convert_source(source, local);
 }
@@ -277,6 +296,19 @@ int client_body_upload(struct client_body *b, const struct client *c)
 	return client_attachments_upload(&b->data, c);
 }
 
+/* A task refuses compiled code, but a student's archive often has the sources as well. */
+static bool fall_back_to_sources(struct client_body *b, const struct client_reply *reply)
+{
+	if ((reply->status != 400 && reply->status != 403) ||
+	    strstr(reply->data, "archive") == NULL ||
+	    json_object_get(b->json, "function") == NULL ||
+	    json_object_del(b->json, "archive") != 0)
+		return false;
+	if (client_project_unzip(&b->project, b->archive.path) != 0)
+		return false;
+	return add_sources(b, "sources", b->project.sources) == 0;
+}
+
 bool client_body_mend(struct client_body *b, const struct client *c,
 		      const struct client_reply *reply)
 {
@@ -287,7 +319,8 @@ bool client_body_mend(struct client_body *b, const struct client *c,
 	else if (reply->status == 404)
 		has_changed = client_attachments_renew(&b->data, reply->data);
 	else if (reply->status >= 400 && reply->status != 422 && reply->data != NULL)
-		has_changed = client_archive_fall_back(&b->archive, reply->data);
+		has_changed = client_archive_fall_back(&b->archive, reply->data) ||
+			      fall_back_to_sources(b, reply);
 	return has_changed && client_body_upload(b, c) == 0;
 }
 

@@ -52,8 +52,8 @@ int client_body_add_cases(struct client_body *b, const struct client_line *line)
 int client_body_upload(struct client_body *b, const struct client *c);
 
 /**
- * Mend a request that @reply refuses as too large, or for a file that has gone. Returns
- * true if it should be sent again.
+ * Mend a request that @reply refuses as too large, for a file that has gone, or for its
+ * archive. Returns true if it should be sent again.
  */
 bool client_body_mend(struct client_body *b, const struct client *c,
 		      const struct client_reply *reply);

@@ -263,6 +263,7 @@ int client_body_add_cases(struct client_body *b, const struct client_line *line)
 		client_package_init(&package, dir);
 		if (read_cases(b, line, &package, list) != 0)
 			return CLIENT_EXIT_USAGE;
+		client_package_sort(&package, list);
 		client_package_warn(&package, line);
 	}
 	return client_case_options_apply(list, line);

@@ -3,18 +3,33 @@
 
 #include "config.h"
 
-#include <regex.h>
 #include <string.h>
 
 #include "app/client/base/file.h"
+#include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/input/package.h"
+#include "app/client/input/package_yaml.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 
-#define YAML_MAX (1u << 20)
-/* The lines that would change a verdict, and for which the options may be missing. */
-#define CASE_KEYS    "^(args|output_validator_(args|flags)):"
-#define PROBLEM_KEYS "^((type|validation):.*(interactive|multi-pass)|validator_flags:)"
+/* The parts beside data/ that would affect students, apart from the output validator. */
+static const struct {
+	const char *name;
+	const char *option; /* which replaces the part; NULL if there is none */
+	bool is_for_tasks;  /* it does not affect a verdict */
+} parts[] = {
+	{"include/", "support", false},
+	{".timelimit", "cpu-ms", false},
+	{"domjudge-problem.ini", NULL, false},
+	{"graders/", NULL, false},
+	{"static_validator/", NULL, false},
+	{"output_visualizer/", NULL, true},
+	{"attachments/", "starter", true},
+	{"statement/", "statement", true},
+	{"problem_statement/", "statement", true},
+	{"problem.pdf", "statement", true},
+};
 
 static bool has(const char *dir, const char *name)
 {
@@ -59,25 +74,6 @@ bool client_package_skips(const struct client_package *p, const struct client_fo
 	return skips;
 }
 
-/* Warns about each line of @path that matches the regular expression @pattern. */
-static void check_yaml(const char *path, const char *pattern)
-{
-	jsl_autofree char *text = NULL;
-	regex_t expression;
-	char *rest;
-	size_t len;
-
-	if (client_file_read(path, YAML_MAX, &text, &len) != 0 ||
-	    regcomp(&expression, pattern, REG_EXTENDED | REG_NOSUB) != 0)
-		return;
-	for (char *line = strtok_r(text, "\r\n", &rest); line != NULL;
-	     line = strtok_r(NULL, "\r\n", &rest))
-		if (regexec(&expression, line, 0, NULL, 0) == 0)
-			client_complain("%s is not read, so this has no effect: %s", path,
-					line);
-	regfree(&expression);
-}
-
 /* The folder @path has a case, and so have those above it. */
 static void note_case(struct client_package *p, const char *path)
 {
@@ -97,10 +93,60 @@ void client_package_visit(struct client_package *p, const struct client_folder *
 		if (client_has_suffix(path, ".in"))
 			note_case(p, f->path);
 		else if (client_has_suffix(path, ".yaml"))
-			check_yaml(path, CASE_KEYS);
+			client_package_check_yaml(path);
 		else if (client_has_suffix(path, ".interaction"))
 			client_complain("%s is ignored: jsl has no interactive judges",
 					path);
+		else if (client_has_suffix(path, ".hint") ||
+			 client_has_suffix(path, ".statement") ||
+			 client_has_suffix(path, ".download"))
+			client_complain("%s is not shown to students", path);
+	}
+}
+
+/* Compares folder by folder, so "a/1" comes before "a-b". */
+static int by_name(const void *a, const void *b)
+{
+	const char *x = client_string(*(json_t *const *)a, "name", "");
+	const char *y = client_string(*(json_t *const *)b, "name", "");
+
+	while (*x != '\0' && *x == *y) {
+		x++;
+		y++;
+	}
+	return (*x == '/' ? 1 : (unsigned char)*x) - (*y == '/' ? 1 : (unsigned char)*y);
+}
+
+void client_package_sort(const struct client_package *p, json_t *cases)
+{
+	size_t n = json_array_size(cases);
+	jsl_autofree json_t **sorted = NULL;
+
+	if (!p->is_certain)
+		return;
+	sorted = client_alloc(n * sizeof(json_t *));
+	for (size_t i = 0; i < n; i++)
+		sorted[i] = json_incref(json_array_get(cases, i));
+	qsort(sorted, n, sizeof(json_t *), by_name);
+	for (size_t i = 0; i < n; i++)
+		json_array_set_new(cases, i, sorted[i]);
+}
+
+static void warn_of_parts(const struct client_package *p, const struct client_line *line)
+{
+	jsl_autofree char *top = client_format("%s/..", p->dir);
+
+	for (size_t i = 0; i < JSL_COUNT(parts); i++) {
+		const char *name = parts[i].name, *option = parts[i].option;
+
+		if (!has(top, name) ||
+		    (parts[i].is_for_tasks && !client_command_deploys(line)))
+			continue;
+		if (option == NULL)
+			client_complain("the package's %s is not supported", name);
+		else if (client_option(line, option) == NULL)
+			client_complain("the package's %s is ignored; use --%s instead",
+					name, option);
 	}
 }
 
@@ -120,7 +166,8 @@ void client_package_warn(const struct client_package *p, const struct client_lin
 				json_string_value(json_array_get(p->empty, i)));
 	if (!p->is_certain)
 		return;
-	check_yaml(yaml, PROBLEM_KEYS);
+	client_package_check_yaml(yaml);
+	warn_of_parts(p, line);
 	if (client_option(line, "checker") != NULL ||
 	    client_option(line, "function") != NULL || line->kept != NULL)
 		return;

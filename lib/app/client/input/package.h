@@ -4,7 +4,7 @@
 
 /*
  * What a directory of cases means if it is the data/ of a problem package, in the format
- * of Kattis and DOMjudge. Its YAML files are not read; warnings name those that matter.
+ * of Kattis and DOMjudge. Only its cases are used; warnings name the parts that matter.
  */
 
 #include "app/client/cli/options.h"
@@ -29,6 +29,9 @@ bool client_package_skips(const struct client_package *p, const struct client_fo
 
 /** Look at each other folder, in the order of the walk. */
 void client_package_visit(struct client_package *p, const struct client_folder *f);
+
+/** Put @cases, which is not empty, into the lexicographic order of a certain package. */
+void client_package_sort(const struct client_package *p, json_t *cases);
 
 /** In the end, name the folders without cases, and what the options of @line lack. */
 void client_package_warn(const struct client_package *p, const struct client_line *line);

@@ -16,6 +16,7 @@
 #include "app/client/input/application.h"
 #include "app/client/input/project.h"
 #include "app/client/input/walk.h"
+#include "app/client/input/zip_sources.h"
 #include "base/cleanup.h"
 #include "base/utf8.h"
 #include "base/util.h"
@@ -237,7 +238,7 @@ static int enter_project(void *arg, const struct client_folder *f)
 	return take_maven(arg, f, real);
 }
 
-/* ---- jars ---- */
+/* ---- archives ---- */
 
 static int take_jars(void *arg, const struct client_folder *f)
 {
@@ -267,6 +268,24 @@ static int add_jar(struct client_project *p, const char *path)
 		return 0;
 	client_complain("--jar %s: the directory has no .jar files", path);
 	return CLIENT_EXIT_USAGE;
+}
+
+int client_project_unzip(struct client_project *p, const char *path)
+{
+	p->zip = path;
+	p->has_directory = true;
+	if (client_zip_read_sources(p->sources, path) != 0)
+		return CLIENT_EXIT_USAGE;
+	for (size_t i = 0; i < json_array_size(p->sources); i++) {
+		json_t *source = json_array_get(p->sources, i);
+		const char *name = client_string(source, "name", "");
+
+		json_object_set_new(source, "name", client_file_name(name, strlen(name)));
+		json_object_set_new(source, "found", json_true());
+	}
+	client_complain("%s: using only its Java sources (%zu)", path,
+			json_array_size(p->sources));
+	return 0;
 }
 
 /* ---- the command line ---- */
@@ -335,6 +354,9 @@ static int add_word(struct client_project *p, const struct client_line *line, si
 		return refuse_word(line, i, first, jsl_strerror(-errno));
 	if (i == first && client_names_layout(line) && client_is_directory(word))
 		return json_array_append_new(p->jars, entry(word, word, NULL, false));
+	if (line->n_words == first + 1 && !client_names_layout(line) &&
+	    client_is_archive(word) && client_zip_needs_compiling(word))
+		return client_project_unzip(p, word);
 	if (client_is_archive(word))
 		return add_jar(p, word);
 	if (client_option(line, "junit") != NULL &&

@@ -12,12 +12,14 @@
 /**
  * Lists of objects. "path" is the local file, and "name" its name in the request.
  * "real" is the path without links, if there is one. "found" marks a directory's file.
+ * A source from a zip has its bytes in "text".
  */
 struct client_project {
 	json_t *sources, *support, *checker, *starter, *files;
 	json_t *jars;	    /* without sources, the first of the words is the program */
 	bool has_archive;   /* there is such a one; it may be a directory */
 	bool has_directory; /* of sources */
+	const char *zip; /* the archive (borrowed) that supplied the sources, or NULL */
 };
 
 /**
@@ -28,6 +30,9 @@ struct client_project {
 int client_project_init(struct client_project *p, const struct client_line *line,
 			size_t first);
 void client_project_deinit(struct client_project *p);
+
+/** Use the sources in the archive @path. Returns like client_project_init(). */
+int client_project_unzip(struct client_project *p, const char *path);
 
 /**
  * List the files of the directory @dir in @files, without the name of @dir. Returns 0, or

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Text in the files of cases; see text.h. */
+/* Text in sources and in the files of cases; see text.h. */
 
 #include "config.h"
 
@@ -14,6 +14,7 @@
 #include "base/utf8.h"
 
 #define PIECE_BYTES (64u << 10)
+#define LEGACY	    "Windows-1252"
 
 /* The state of a conversion of line ends. */
 struct lines {
@@ -39,6 +40,47 @@ char *client_with_unix_lines(struct jsl_bytes text)
 
 	jsl_copy_with_unix_lines(text, copy);
 	return copy;
+}
+
+/* ---- Windows-1252 ---- */
+
+/* The encoding is a guess, so show its effect, preferably on a line with a literal. */
+static void warn_of_legacy(struct jsl_bytes text, const char *path)
+{
+	jsl_autofree char *lines = client_with_unix_lines(text);
+	const char *shown = "";
+	char *rest = lines;
+
+	while (rest != NULL && strchr(shown, '"') == NULL) {
+		const char *line = strsep(&rest, "\n");
+		bool is_ascii = jsl_utf8_count(line) == strlen(line);
+
+		if (!is_ascii && (*shown == '\0' || strchr(line, '"') != NULL))
+			shown = line;
+	}
+	client_complain("%s is not UTF-8, so it is read as " LEGACY
+			"; save it as UTF-8 if this line looks wrong: %s",
+			path, shown + strspn(shown, " \t"));
+}
+
+json_t *client_decode_legacy(struct jsl_bytes text, const char *path)
+{
+	const struct jsl_bytes charset = {LEGACY, strlen(LEGACY)};
+	jsl_autofree char *memory = NULL;
+	char why[JSL_ENCODING_TEXT_MAX];
+	struct jsl_encoding e = {0};
+	size_t mark;
+	int status;
+
+	if (jsl_utf8_is_valid(text) || jsl_encoding_mark(text, &mark) != NULL ||
+	    memchr(text.data, '\0', text.len) != NULL)
+		return NULL;
+	status = jsl_encoding_read(&e, &text, charset, &memory, why);
+	jsl_encoding_deinit(&e);
+	if (status != 0)
+		return NULL;
+	warn_of_legacy(text, path);
+	return json_stringn(text.data, text.len);
 }
 
 /* ---- reading whole characters ---- */

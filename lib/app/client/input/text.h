@@ -35,6 +35,12 @@ int client_text_convert(struct client_range file, const struct client_text *text
  */
 char *client_decode(struct jsl_bytes *text);
 
+/**
+ * If the source @text is in no Unicode encoding, convert it from Windows-1252 and warn
+ * about the file @path. Returns a JSON string (given), or NULL if nothing was converted.
+ */
+json_t *client_decode_legacy(struct jsl_bytes text, const char *path);
+
 /** A copy of @text (given), with LF in place of CR LF and CR. */
 char *client_with_unix_lines(struct jsl_bytes text);
 
