@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Uses the editor as a person does: with CodeMirror, and as a plain text area.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { client, folder } from "./client.mjs";
 import {
-	OPEN_URL, WITHOUT_CODEMIRROR, addTests, audit, browser, open, press, program, ready, run, sees, setSource,
+	OPEN_URL, WITHOUT_CODEMIRROR, addTests, api, audit, browser, open, press, program, ready, run, sees, setSource,
 	source, tabTo, test, visit,
 } from "./driver.mjs";
 
@@ -206,13 +208,57 @@ await test("files are opened in the usual encodings", async () => {
 		"D.java": utf32(`\ufeff${text("D")}`),
 		"1.in": "input",
 	});
-	await sees(page, "#notice", "1.in is the input");
+	await sees(page, "#notice", /1.in is the input.*C.java was read as Windows-1252.*"é€"/);
 	assert.deepEqual(await tabs(page), ["App.java", "A.java", "B.java", "C.java", "D.java"]);
 	await run(page, "Done");
 	assert.equal(await page.textContent("#out"), `${"é€".repeat(4)}input`);
 	await pick(page, { "E.java": "class E {}", "app.jar": [0x50, 0x4b, 3, 4, 20, 0, 8, 8, 8, 1] });
 	await sees(page, "#notice", "app.jar is not a text file");
 	assert.equal((await tabs(page)).length, 5);
+});
+
+function zipOf(name, files, ...options) {
+	const top = folder(name, files);
+	execFileSync("jar", [...options, "-c", "-M", "-f", `${top}.zip`, "-C", top, "."]);
+	return `${top}.zip`;
+}
+
+await test("a zip gives the same sources as with jsl-client", async () => {
+	const files = {
+		"Übung/src/Main.java": program("System.out.print(A.S);"),
+		"Übung/src/A.java": Buffer.from('class A { static String S = "grün"; }', "latin1"),
+		"Übung/src/b/B.java": "", "Übung/src/test/T.java": "?", "Übung/bin/Main.class": "Main",
+		"__MACOSX/Übung/src/._Main.java": "\0",
+	};
+	for (const zip of [zipOf("deflated", files), zipOf("stored", files, "--no-compress")]) {
+		await client("deploy", "zipped", zip);
+		const { sources } = (await api("GET", "functions/zipped")).request;
+		const page = await open();
+		await setSource(page, "class Mine {}");
+		await pick(page, { "hw.zip": readFileSync(zip) });
+		await press(page, "Replace");
+		await sees(page, "#notice", /3 Java sources from hw.zip.*A.java was read as Windows-1252/);
+		assert.deepEqual(await tabs(page), sources.map(({ name }) => name));
+		await run(page, "Done");
+		assert.equal(await page.textContent("#out"), "grün");
+	}
+});
+
+await test("a damaged or oversized zip changes nothing", async () => {
+	const large = readFileSync(zipOf("large", { "A.java": " ".repeat(9 << 20) }));
+	const understated = Buffer.from(large);
+	understated.writeUInt32LE(1, large.lastIndexOf("PK\x01\x02") + 24);
+	const page = await open();
+	await setSource(page, "class Mine {}");
+	for (const [name, bytes, text] of [
+		["large.zip", large, "are larger than"], ["understated.zip", understated, "is damaged"],
+		["cut.zip", large.subarray(0, -9), "is damaged"], ["empty.zip", "", "is damaged"],
+		["classes.zip", readFileSync(zipOf("classes", { "A.class": "" })), "has 0 .java files"],
+	]) {
+		await pick(page, { [name]: bytes });
+		await sees(page, "#notice", `${name} ${text}`);
+	}
+	assert.equal(await source(page), "class Mine {}");
 });
 
 await test("a dropped file replaces changed text only after a question", async () => {

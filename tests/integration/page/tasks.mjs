@@ -150,7 +150,8 @@ await test("another key, or none, sees nothing of the former one", async () => {
 
 await test("a folder gives the same cases as with jsl-client", async () => {
 	const problem = folder("problem", {
-		"problem.yaml": "name: x\n", "submissions/1.in": "no case",
+		"problem.yaml": "name: x\ntype:\n  - interactive # why\nlimits:\n", "include/java/H.java": "",
+		"data/secret/test_group.yaml": "max_score: 3\r\nargs: []\r\n", "submissions/1.in": "no case",
 		"data/sample/1.in": "\ufeffa\r\nb\r\n", "data/sample/1.ans": "right", "data/sample/1.out": "example",
 		"data/secret/10.in": Buffer.from("\ufeffé\r\n", "utf16le"), "data/secret/10.ANS": "",
 		"data/secret/2.IN": "mac\rlines\r", "data/secret/2.out": "2", "data/secret/2.files/a/b.in": "kept\r\n",
@@ -162,6 +163,7 @@ await test("a folder gives the same cases as with jsl-client", async () => {
 	await type(page, "Name", "by-page");
 	await chooseFiles(page, "Load a folder…", problem);
 	await sees(page, "#tasks-loaded", /Loaded 6 cases.*problem.yaml is not read.*1.ans counts/);
+	await sees(page, "#tasks-loaded", /no effect: type: - interactive; max_score: 3\..*ignored: include\/\./);
 	await audit(page);
 	await save(page, "6 cases");
 	assert.deepEqual(await requestOf("by-page"), await requestOf("by-client"));

@@ -3,6 +3,8 @@
 
 const SAMPLE_BYTES = 4096;
 const BYTE_ORDER_MARK = /^\ufeff/;
+const NOT_WINDOWS_1252 = /^\xef\xbb\xbf|[\x80-\x9f]/; // the mark of UTF-8, or an unassigned byte
+const LINE_CHARS = 200;
 
 /** @type {[string, number[]][]} The mark of UTF-32LE begins with that of UTF-16LE. */
 const MARKS = [
@@ -54,11 +56,29 @@ function decode(buffer, encoding) {
  * its line ends. Throws an error with the file's name if the file is binary.
  * @param {File} file
  */
-export async function readText(file) {
+async function readFile(file) {
 	const buffer = await file.arrayBuffer();
 	const encoding = wideEncoding(new Uint8Array(buffer)) ?? "utf-8";
 	let text = decode(buffer, encoding);
-	if (encoding === "utf-8") text ??= decode(buffer, "windows-1252");
+	const isGuess = text === null && encoding === "utf-8";
+	if (isGuess) text = decode(buffer, "windows-1252");
 	if (text === null || text.includes("\0")) throw Error(`${file.name} is not a text file.`);
-	return text;
+	return { text, isGuess };
+}
+
+export const readText = async file => (await readFile(file)).text;
+
+/**
+ * Windows-1252 is a guess, so a warning shows its effect, preferably on a line with a literal.
+ * @param {File} file
+ */
+export async function readSource(file) {
+	const { name } = file;
+	const { text, isGuess } = await readFile(file);
+	if (!isGuess) return { name, text, warning: "" };
+	if (NOT_WINDOWS_1252.test(text)) throw Error(`${name} is not UTF-8. Save it as UTF-8.`);
+	const lines = text.split(/[\r\n]/).filter(line => /\P{ASCII}/u.test(line));
+	const shown = (lines.find(line => line.includes('"')) ?? lines[0]).trim().slice(0, LINE_CHARS);
+	const advice = `Save it as UTF-8 if this line looks wrong: ${shown}`;
+	return { name, text, warning: `${name} was read as Windows-1252. ${advice}` };
 }

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Opens the user's files, by a picker or a drop, and saves a source as a file.
-import { readText } from "../decode.js";
+import { readSource } from "../decode.js";
 import { confirmLoss } from "../dialog.js";
 import { $, action, notice } from "../dom.js";
 import { FILES_MAX, allFiles, currentFile, nameOf, putFile, writeFiles } from "../editor/files.js";
 import { mainType } from "../editor/java.js";
-import { megabytes } from "../format.js";
+import { count, megabytes, visible } from "../format.js";
 import { download } from "../transfer.js";
+import { unzipSources } from "../zip.js";
 import { setMode, withNewlines } from "./form.js";
+import { isSolving } from "./task.js";
 import { draftOrigin, isChanged } from "./workspace.js";
 
 const BYTES_MAX = 8 * 2 ** 20; // No request is larger.
@@ -15,7 +17,7 @@ const BYTES_MAX = 8 * 2 ** 20; // No request is larger.
 /** @param {File} file */
 async function read(file) {
 	if (file.size > BYTES_MAX) throw Error(`${file.name} is larger than ${megabytes(BYTES_MAX)}.`);
-	return { name: file.name, text: await readText(file) };
+	return readSource(file);
 }
 
 const isSource = ({ name, text }) => /\.java$/i.test(name) || (mainType(text) && /\{/.test(text));
@@ -53,20 +55,39 @@ async function openInput(file, mayReplace) {
 	$("stdin").value = file.text;
 	setMode("input");
 	$("stdin").dispatchEvent(new Event("input", { bubbles: true }));
-	notice(`${file.name} is the input now.`);
+	return `${file.name} is the input now.`;
+}
+
+function report(outcome, files) {
+	const texts = [outcome, ...files.map(file => file.warning)];
+	notice(visible(texts.filter(Boolean).join(" ")));
+}
+
+const isUntouched = () => !isChanged() && !draftOrigin().isOwn;
+
+/** A zip is a whole program, so it replaces all files. */
+async function openZip(zip) {
+	const files = await Promise.all((await unzipSources(zip, FILES_MAX, BYTES_MAX)).map(read));
+	if (!isUntouched() && !(await confirmReplace("the program", zip))) return;
+	await replaceSources(files);
+	report(`Opened ${count(files.length, "Java source")} from ${zip.name}.`, files);
 }
 
 /** Sources become tabs, and another text becomes the input. An untouched example makes way. */
 async function openFiles(list) {
+	const zip = [...list].find(file => /\.zip$/i.test(file.name));
+	if (zip && list.length > 1) throw Error(`Open ${zip.name} without other files.`);
+	if (zip) return openZip(zip);
 	const files = await Promise.all([...list].map(read));
 	const sources = files.filter(isSource);
 	const inputs = files.filter(file => !sources.includes(file));
 	if (inputs.length > 1) {
 		throw Error(`${inputs[0].name} and ${inputs[1].name} are not Java. Open one as the input.`);
 	}
-	const isExample = !isChanged() && !draftOrigin().isOwn;
+	const hasStarterFiles = isSolving() && allFiles().length > 1;
+	const isExample = isUntouched() && !hasStarterFiles;
 	if (sources.length) await (isExample ? replaceSources(sources) : addSources(sources));
-	if (inputs.length) await openInput(inputs[0], isExample);
+	report(inputs.length ? await openInput(inputs[0], isExample) : "", files);
 }
 
 export function saveFile() {

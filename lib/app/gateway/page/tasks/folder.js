@@ -2,6 +2,7 @@
 // Makes cases of the files that the user has chosen. The rules are those of jsl-client: see
 // DIRECTORIES in jsl-client(1).
 import { readText } from "../decode.js";
+import { packageWarnings } from "./package.js";
 
 export const CASES_MAX = 1000;
 const NAME_CHARS = 100; // the most that a gateway accepts
@@ -37,13 +38,15 @@ async function readUnchanged(file) {
 	}
 }
 
+const pathOf = file => file.webkitRelativePath.replace(/^[^/]*\//, "") || file.name;
+
 /**
  * The files by their paths below the chosen folder, or below the data of a problem package.
  * @param {File[]} files
  * @returns {[string, File][]}
  */
 function pathsOf(files) {
-	const paths = files.map(file => file.webkitRelativePath.replace(/^[^/]*\//, "") || file.name);
+	const paths = files.map(pathOf);
 	const isPackage = paths.includes("problem.yaml") && paths.some(path => /^data\//.test(path));
 	const top = isPackage ? "data/" : "";
 	return paths.flatMap((path, i) =>
@@ -57,6 +60,12 @@ function byPath(first, second) {
 	let i = 0;
 	while (i < a.length - 1 && i < b.length - 1 && a[i] === b[i]) i++;
 	return Number(i < a.length - 1) - Number(i < b.length - 1) || natural(a[i], b[i]);
+}
+
+/** The order in a problem package. It compares folder by folder, so "a/1" precedes "a-b". */
+function lexicographic(first, second) {
+	const [a, b] = [first, second].map(one => one.name.replaceAll("/", "\0"));
+	return Number(a > b) - Number(a < b);
 }
 
 function caseName(stem) {
@@ -115,6 +124,7 @@ export async function readCases(files) {
 	const warnings = hasYaml
 		? ["problem.yaml is not read. Set the comparison and limits below."]
 		: [];
+	if (isPackage) warnings.push(...(await packageWarnings(files.map(f => [pathOf(f), f]))));
 	for (const [stem, { in: input, out, ans, further }] of groups) {
 		// In a problem package, NAME.out is only an example of a right output.
 		const output = isPackage ? (ans ?? out) : (out ?? ans);
@@ -124,5 +134,6 @@ export async function readCases(files) {
 			warnings.push(`${stem} has .out and .ans files. ${output.name} counts.`);
 		if (input) cases.push(await readCase(stem, input, output, further));
 	}
+	if (hasYaml) cases.sort(lexicographic);
 	return { cases, warnings };
 }
