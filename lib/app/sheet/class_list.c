@@ -103,7 +103,10 @@ static bool is_total(const char *text)
 
 static bool is_canvas_points(const struct jsl_csv_row *row)
 {
-	return strcmp(jsl_csv_cell(row, 1), CANVAS_POINTS) == 0;
+	for (size_t i = 1; i <= jsl_csv_width(row); i++)
+		if (strcmp(jsl_csv_cell(row, i), CANVAS_POINTS) == 0)
+			return true;
+	return false;
 }
 
 static const char *first_text(const struct jsl_csv_row *row)

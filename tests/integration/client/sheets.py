@@ -88,6 +88,7 @@ class ClassLists(unittest.TestCase):
         self.assertIn("'Manual Posting' in line 2, 'Points Possible' in line 3, 'Student, Test' in",
                       run.err)
         self.assertEqual(len(keys_of(CANVAS, "--column 3")), 2)
+        self.assertEqual(len(keys_of("Group," + CANVAS.replace("\n", "\n,"))), 2)
         self.assertEqual(keys_of(TABLE + "Total,,,3\n,,Overall average,2"), PEOPLE)
         self.assertEqual(keys_of("Name\nTest Student"), [["Test Student", "test-student"]])
 
