@@ -159,11 +159,12 @@ static size_t rows_with(const char *text, char separator)
 static void find_separator(struct reader *r)
 {
 	const char *start = r->at + (*r->at == '"');
+	char named = start[strnlen(start, 4)];
 	size_t most = 0;
 
-	if (strncasecmp(start, "sep=", 4) == 0 && start[4] != '\n' && start[4] != '"' &&
-	    (signed char)start[4] > 0) {
-		r->separator = start[4];
+	if (strncasecmp(start, "sep=", 4) == 0 && named != '\n' && named != '"' &&
+	    (signed char)named > 0) {
+		r->separator = named;
 		r->at += strcspn(r->at, "\n");
 		return;
 	}
@@ -316,9 +317,9 @@ int jsl_csv_parse(struct jsl_csv *csv, struct jsl_bytes data,
 
 	if (error != NULL)
 		return jsl_sheet_refuse(report, 0, "%s", error);
-	text = malloc(data.len + 1);
+	text = calloc(data.len + 1, 1);
 	/* The null byte of a cell takes the place of its separator. */
-	csv->cells = malloc(2 * (data.len + 1));
+	csv->cells = calloc(data.len + 1, 2);
 	csv->rows = calloc(JSL_CSV_ROWS_MAX, sizeof(struct jsl_csv_row *));
 	if (text == NULL || csv->cells == NULL || csv->rows == NULL)
 		return -ENOMEM;

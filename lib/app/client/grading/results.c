@@ -295,8 +295,10 @@ static int fetch_task(const struct client *c, const struct client_line *line,
 
 	if (json_object_get(results, task) != NULL)
 		return 0;
-	if (q.dir != NULL && line->n_words > 2)
-		q.dir = own_dir = client_format("%s/%s", q.dir, task);
+	if (q.dir != NULL && line->n_words > 2) {
+		own_dir = client_format("%s/%s", q.dir, task);
+		q.dir = own_dir;
+	}
 	json_object_set(results, task, rows);
 	return fetch_rows(c, &q, rows);
 }

@@ -32,7 +32,12 @@ async function create(person, fields) {
 }
 
 export function createKey() {
-	const input = el("input", { pattern: NAME_PATTERN, title: NAME_RULE, required: true, maxLength: NAME_MAX });
+	const input = el("input", {
+		pattern: NAME_PATTERN,
+		title: NAME_RULE,
+		required: true,
+		maxLength: NAME_MAX,
+	});
 	const quotas = quotaControls();
 	const submit = async () => {
 		const name = input.value;

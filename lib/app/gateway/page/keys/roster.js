@@ -59,7 +59,10 @@ export function classControls(tasks = async () => []) {
 		const list = file.files?.[0] ?? (rows.value.trim() ? new Blob([rows.value]) : null);
 		const body = JSON.stringify({
 			list_base64: list ? await encode(list) : undefined,
-			columns: column.value.trim().split(/\s*,\s*/).filter(Boolean),
+			columns: column.value
+				.trim()
+				.split(/\s*,\s*/)
+				.filter(Boolean),
 			prefix: prefix.value.trim(),
 			tasks: await tasks(),
 		});

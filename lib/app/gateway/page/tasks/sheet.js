@@ -33,10 +33,19 @@ function askForSheet(names) {
 		{ className: "buttons", role: "group", ariaLabel: "Tasks", oninput: list.preview },
 		...boxes.map(box => el("label", "", box, " ", box.value)),
 	);
-	const help = el("p", "", "The sheet has the number of passed cases for each selected task. " +
-		"To include all students, add the class list from which you created their keys.");
+	const help = el(
+		"p",
+		"",
+		"The sheet has the number of passed cases for each selected task. " +
+			"To include all students, add the class list from which you created their keys.",
+	);
 	list.preview();
-	showForm({ title: "Grade sheet", content: [help, tasks, ...list.nodes], verb: "Download", submit });
+	showForm({
+		title: "Grade sheet",
+		content: [help, tasks, ...list.nodes],
+		verb: "Download",
+		submit,
+	});
 }
 
 /** @param {ListedFunction[]} tasks that the user owns */
