@@ -142,6 +142,19 @@ def check_views() -> list[str]:
     return [job["id"] for job in jobs]
 
 
+def try_samples(names: list[str]) -> list[str]:
+    """Returns the ids of the jobs."""
+    ids = []
+    for name in names:
+        new.send("a try that prints all it can read", "POST", "/jobs",
+                 {"function": name, "source": SPY, "try": True})
+        job = json.loads(new.text.partition(b"\n\n")[2])
+        assert job["try"], job
+        assert all("sample" in case or case == hidden("checker_error") for case in job["cases"])
+        ids.append(job["id"])
+    return ids
+
+
 def try_compile_errors() -> None:
     for what, source in (("a solution that the support cannot use", "class Other {}"),
                          ("a solution that replaces the support", "class Driver {} class Main {}")):
@@ -155,7 +168,7 @@ def try_compile_errors() -> None:
 
 def try_fields(attempts: Attempts, functions: list[str], own_file: str) -> None:
     values = code_fields(SPY, own_file, "localhost:1") | INPUT_FIELDS | {"stdin_file": own_file}
-    fields = attempts.job_fields() - {"function", "source", "sources", "label"}
+    fields = attempts.job_fields() - {"function", "source", "sources", "label", "try"}
     for function, field in itertools.product(functions, sorted(fields)):
         body = {"function": function, field: values[field]}
         status = attempts.send(f"a solution with {field}", "POST", "/jobs",
@@ -220,7 +233,7 @@ def main() -> None:
     before = [teacher.get("GET", f"/functions/{name}") | {"counts": None} for name in names]
     theirs = classmate.get("POST", "/jobs", {"function": "driven", "label": "MARK-classmate",
                                              "source": SOLUTION})["id"]
-    ids = check_views()
+    ids = check_views() + try_samples(names)
     try_compile_errors()
     try_files(ids)
     own_file = student.get("POST", "/files", b"PK\5\6" + bytes(18))["sha256"]
