@@ -205,6 +205,7 @@ class Marks(InFolder):
         self.assertIn("omit --try", run.err)
         self.assertIn(b"  (try)\n", client("jobs", answer({"jobs": [job], "next": None})).out)
         self.assertIn("--try", client("deploy f A.java --try", code=2).err)
+        self.assertIn("add --function", client("test A.java --try", code=2).err)
 
     def test_a_hidden_failure_does_not_hide_that_of_a_sample(self) -> None:
         cases = [{"status": "wrong_answer", "hidden": True},

@@ -123,6 +123,9 @@ int client_test(const struct client *c, const struct client_line *line)
 	client_autobody struct client_body body = {0};
 	bool has_cases = line->n_args > 0 || client_option(line, "junit") != NULL;
 
+	if (client_option(line, "try") != NULL && client_option(line, "function") == NULL)
+		return client_usage(
+			"--try runs the samples of a task: add --function NAME");
 	if ((line->n_words == 1 || !has_cases) &&
 	    client_option(line, "function") == NULL) {
 		client_complain("test needs a file, and a directory behind --, as in: "
