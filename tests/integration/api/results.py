@@ -94,7 +94,7 @@ class Rows(unittest.TestCase):
         api.expect(400, "POST", path + "?key=lea", **teacher)
         api.expect(400, "POST", path, {"key": "lea"}, **teacher)
         self.assertEqual(api.expect(202, "POST", path, **teacher), {"version": 2, "regrading": 1})
-        wait_for("the regrade", lambda: page(teacher, "fixed")["regrading"] == 0)
+        wait_for("the regrade", lambda: not page(teacher, "fixed")["regrading"])
         row, = page(key, "fixed", "sources=false")["results"]
         job = "/jobs/" + row.pop("job")
         self.assertEqual(row, {"key": "lea", "attempts": 2, "status": "ok", "ok": 2, "cases": 2,
