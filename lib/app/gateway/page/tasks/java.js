@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A list of Java files in the task form.
-import { readText } from "../decode.js";
+import { readSource } from "../decode.js";
 import { $, el, fillRows, fillText, row, small } from "../dom.js";
 import { count, visible } from "../format.js";
 
@@ -16,17 +16,18 @@ function sourceRow(source, index, onclick) {
 }
 
 /**
- * A file replaces the source with its name, also in a package's folder.
+ * A file replaces the source with its name, also in a package's folder. Returns the warnings.
  * @param {TaskSource[]} list
  * @param {File[]} files
  */
 async function addFiles(list, files) {
-	const texts = await Promise.all(files.map(readText));
-	files.forEach(({ name }, i) => {
+	const loaded = await Promise.all(files.map(readSource));
+	for (const { name, text } of loaded) {
 		const index = list.findIndex(source => source.name?.split("/").at(-1) === name);
-		if (index < 0) list.push({ name, text: texts[i] });
-		else list[index] = { name: list[index].name, text: texts[i] };
-	});
+		if (index < 0) list.push({ name, text });
+		else list[index] = { name: list[index].name, text };
+	}
+	return visible(loaded.flatMap(({ warning }) => warning || []).join(" "));
 }
 
 /**
@@ -42,10 +43,10 @@ export function javaFiles(id, current) {
 		$(id).dispatchEvent(new Event("input", { bubbles: true }));
 		show();
 	};
-	const show = () => {
+	const show = (warnings = "") => {
 		const { list, textIfEmpty } = current();
 		const rows = list.map((source, i) => sourceRow(source, i, () => remove(i)));
-		fillText($(`${id}-problem`), "");
+		fillText($(`${id}-problem`), warnings);
 		fillRows($(`${id}-rows`), rows, textIfEmpty);
 	};
 	$(`${id}-add`).onclick = () => picker.click();
@@ -56,5 +57,5 @@ export function javaFiles(id, current) {
 			fillText($(`${id}-problem`), error.message),
 		);
 	};
-	return show;
+	return () => show();
 }
