@@ -82,6 +82,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/input/package.c %D%/input/package.h \
 	%D%/input/package_yaml.c %D%/input/package_yaml.h \
 	%D%/input/project.c %D%/input/project.h \
+	%D%/input/statement.c %D%/input/statement.h \
 	%D%/input/text.c %D%/input/text.h \
 	%D%/input/walk.c %D%/input/walk.h \
 	%D%/input/zip_sources.c %D%/input/zip_sources.h \

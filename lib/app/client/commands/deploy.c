@@ -23,13 +23,12 @@
 #include "app/client/input/body.h"
 #include "app/client/input/dependencies.h"
 #include "app/client/input/env.h"
-#include "app/client/input/text.h"
+#include "app/client/input/statement.h"
 #include "app/client/output/changes.h"
 #include "app/client/output/deployment.h"
 #include "base/cleanup.h"
 
-#define STATEMENT_FILE_MAX (1u << 20) /* bytes; the gateway checks the converted text */
-#define SLOW_START_S	   3 /* from this startup time on, deploy suggests hibernation */
+#define SLOW_START_S 3 /* from this startup time on, deploy suggests hibernation */
 
 /* A deployment that replaces the whole version. All members are borrowed. */
 struct replacement {
@@ -79,36 +78,11 @@ static int add_env(struct client_body *body, const struct client_line *line)
 	return r;
 }
 
-static int add_statement(struct client_body *body, const struct client_line *line)
-{
-	const char *path = client_string(line->options, "statement", NULL);
-	jsl_autofree char *data = NULL;
-	jsl_autofree char *decoded = NULL;
-	jsl_autofree char *lines = NULL;
-	struct jsl_bytes text = {0};
-
-	if (path == NULL)
-		return 0;
-	if (client_input_read(path, "the file of a statement", STATEMENT_FILE_MAX, &data,
-			      &text.len) != 0)
-		return CLIENT_EXIT_USAGE;
-	text.data = data;
-	decoded = client_decode(&text);
-	lines = client_with_unix_lines(text);
-	if (memchr(text.data, '\0', text.len) == NULL &&
-	    strncmp(lines, "%PDF-", 5) != 0 && strncmp(lines, "{\\rtf", 5) != 0 &&
-	    json_object_set_new(body->json, "statement", json_string(lines)) == 0)
-		return 0;
-	client_complain(
-		"--statement %s: the file is not plain text; save it as text or Markdown",
-		path);
-	return CLIENT_EXIT_USAGE;
-}
-
 static int read_function(struct client_body *body, const struct client_line *line)
 {
 	if (client_body_init(body, line, 2) != 0 ||
-	    client_body_add_args(body, line) != 0 || add_statement(body, line) != 0)
+	    client_body_add_args(body, line) != 0 ||
+	    client_statement_add(body->json, line) != 0)
 		return CLIENT_EXIT_USAGE;
 	return add_env(body, line);
 }

@@ -141,13 +141,16 @@ static bool check_schedule(struct jsl_reader *r, const char *text)
 	       jsl_reader_refuse(r, 400, "%s: %s", r->path, why);
 }
 
-static bool set_time(struct jsl_reader *r, uint64_t *at_ms, const char *text)
+static bool set_time(struct jsl_reader *r, const struct jsl_field *f, uint64_t *at_ms,
+		     const char *text)
 {
 	uint64_t us;
 
 	if (!jsl_timestamp_parse_zoned(text, &us))
-		return jsl_reader_refuse(r, 400, "%s '%.60s' must be %s", r->path, text,
-					 JSL_TIMESTAMP_ZONED_RULE);
+		return jsl_reader_refuse(
+			r, 400,
+			"%s '%.60s' must be %s; null (update --reset %s) removes it",
+			r->path, text, JSL_TIMESTAMP_ZONED_RULE, f->name);
 	*at_ms = jsl_max(us / 1000, 1);
 	return true;
 }
@@ -170,7 +173,7 @@ static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCM
 	if (f->kind == JSL_FIELD_WORD)
 		return set_word(r, f, place(f, m), text);
 	if (f->kind == JSL_FIELD_TIME)
-		return set_time(r, place(f, m), text);
+		return set_time(r, f, place(f, m), text);
 	*(char **)place(f, m) = text;
 	if (f->kind == JSL_FIELD_SCHEDULE)
 		return check_schedule(r, text);
