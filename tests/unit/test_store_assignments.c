@@ -112,6 +112,49 @@ static size_t count(struct sim_draft *d)
 	return a->n_jobs;
 }
 
+/* ---- the deadline ---- */
+
+static struct sim_draft *deadline_in(uint64_t ms)
+{
+	struct sim_draft *d = only_settings("teacher", "t");
+
+	JSL_STORE_SET(&d->request, deadline, sim_time(sim_leader()).wall_ms + ms);
+	return d;
+}
+
+START_TEST(a_job_that_is_accepted_before_the_deadline_counts)
+{
+	struct jsl_queue_id id;
+
+	begin_with_assignment();
+	EXPECT(deadline_in(3000), OK);
+	id = submit(attempt("ann"));
+	ck_assert(
+		!sim_await(named(KIND(FUNCTIONS), "bob", "t"), 0)->functions[0]->closed);
+	PASS(3001);
+	EXPECT(attempt("bob"), FORBIDDEN);
+	EXPECT(attempt("teacher"), OK);
+	ck_assert(sim_await(named(KIND(FUNCTIONS), "bob", "t"), 0)->functions[0]->closed);
+	(void)seen_by("ann", id);
+	ck_assert_uint_eq(sim_await(named(KIND(ROWS), "teacher", "t"), 0)->n_rows, 1);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(a_deadline_waits_for_the_last_voter)
+{
+	sim_init(1);
+	sim.format = JSL_STORE_FORMAT_0_3;
+	start();
+	make_key("teacher", 10);
+	EXPECT(assignment("teacher"), OK);
+	EXPECT(deadline_in(0), UPGRADING);
+	sim.format = JSL_STORE_FORMAT_0_4;
+	EXPECT(deadline_in(0), OK);
+	sim_deinit();
+}
+END_TEST
+
 /* ---- what a student gives ---- */
 
 START_TEST(a_student_gives_sources_and_a_label)
@@ -587,7 +630,9 @@ SUITE_MAIN("assignments in the store", a_student_gives_sources_and_a_label,
 	   a_student_calls_no_version_and_uses_only_the_newest,
 	   only_the_key_of_the_teacher_bounds_the_limits,
 	   a_student_gets_the_samples_and_the_statuses_of_the_others,
-	   hidden_cases_end_with_their_job, with_stop_no_status_depends_on_a_time,
+	   a_job_that_is_accepted_before_the_deadline_counts,
+	   a_deadline_waits_for_the_last_voter, hidden_cases_end_with_their_job,
+	   with_stop_no_status_depends_on_a_time,
 	   no_size_depends_on_the_output_of_a_hidden_case,
 	   only_the_teacher_gets_live_output,
 	   a_student_sees_the_samples_of_the_version_that_it_may_use,
