@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* Assignments in RPCs; see assignments.h. */
 
-#include <fnmatch.h>
 #include <inttypes.h>
+#include <string.h>
 
 #include "app/store/api/assignments.h"
 #include "app/store/leader/store_int.h"
@@ -96,6 +96,13 @@ static const char *task_setting(const Store__Request *r)
 	return r->deadline != 0 ? "deadline" : NULL;
 }
 
+static bool is_java_file(const char *name)
+{
+	const char *suffix = strrchr(name, '.');
+
+	return suffix != NULL && suffix != name && strcmp(suffix, ".java") == 0;
+}
+
 static void check_starter(struct jsl_store *s, struct jsl_store_waiter *w,
 			  const Store__Files *files)
 {
@@ -105,7 +112,7 @@ static void check_starter(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "solution; remove some",
 				  JSL_ASSIGNMENT_SOURCES_MAX >> 10);
 	for (size_t i = 0; !w->replied && i < files->n_of; i++)
-		if (fnmatch("?*.java", files->of[i]->name, 0) != 0)
+		if (!is_java_file(files->of[i]->name))
 			jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 					  "starter[%zu] must be a Java source with a "
 					  "unique name, such as Main.java",
