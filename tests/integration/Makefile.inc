@@ -76,6 +76,7 @@ include $(srcdir)/tests/integration/files/Makefile.inc
 include $(srcdir)/tests/integration/recipes/Makefile.inc
 include $(srcdir)/tests/integration/api/Makefile.inc
 include $(srcdir)/tests/integration/client/Makefile.inc
+include $(srcdir)/tests/integration/course/Makefile.inc
 include $(srcdir)/tests/integration/hibernation/Makefile.inc
 include $(srcdir)/tests/integration/jars/Makefile.inc
 include $(srcdir)/tests/integration/outside/Makefile.inc

@@ -18,7 +18,8 @@ def row(key: str, ok: int, **more: object) -> dict[str, object]:
 
 
 def page(*rows: object, **more: object) -> bytes:
-    return answer({"results": rows, "next": None, "version": 2, "total": 3, "regrading": 0, **more})
+    totals: dict[str, object] = {"version": 2, "total": 3, "regrading": 0}
+    return answer(totals | {"results": rows, "next": None} | more)
 
 
 class Regrade(unittest.TestCase):
