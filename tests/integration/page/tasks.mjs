@@ -342,7 +342,7 @@ await test("the form sets, keeps and removes the statement, the starter files an
 
 	await choose(page, "Change");
 	await type(page, "Statement", "");
-	await choose(page, "No deadline");
+	await choose(page, "Remove deadline");
 	await choose(page, "Remove A.java");
 	await save(page, "Version 2");
 	assert.deepEqual(await handout(), [undefined, undefined, undefined]);
@@ -374,8 +374,8 @@ await test("a regrade waits for a leader, survives a reload and lists the change
 	await audit(page);
 	await page.unrouteAll();
 	await sees(page, "#tasks-regrade-state", /^Regrade finished: 2 results changed.$/);
-	assert.deepEqual(await page.locator("#tasks-change-rows tr").allInnerTexts(), [
-		"prints-1\tok 1 of 1 case\twrong answer 0 of 1 case", "prints-2\twrong answer 0 of 1 case\tok 1 of 1 case",
+	assert.deepEqual(await page.locator("#tasks-change-rows td").allTextContents(), [
+		"prints-1", "ok 1 of 1 case", "wrong answer 0 of 1 case", "prints-2", "wrong answer 0 of 1 case", "ok 1 of 1 case",
 	]);
 	await audit(page);
 });

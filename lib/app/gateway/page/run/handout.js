@@ -10,7 +10,8 @@ import { withNewlines } from "./form.js";
 /** @param {Task} task */
 function whyNoSamples(task) {
 	if (!mayUse(task)) return "The statement and the samples are hidden while the task is closed.";
-	if (task.junit) return "JUnit tests call your code. Try runs the sample tests, if there are any.";
+	if (task.junit)
+		return "JUnit tests call your code. Try runs the sample tests, if there are any.";
 	return "This task has no samples, so Try only compiles your program.";
 }
 
@@ -44,12 +45,17 @@ function showDeadline(task) {
 }
 
 /** @param {Task} task */
-export function showHandout(task) {
-	const { name, limits, samples, junit, statement } = task;
+function limitsOf({ limits, junit }) {
 	const time = duration(Math.min(limits.wall_ms, limits.cpu_ms));
 	const scope = junit ? "all tests together" : "each test";
+	return `${time} and ${limits.memory_mb} MB for ${scope}`;
+}
+
+/** @param {Task} task Students get no limits or samples if its owner has closed it. */
+export function showHandout(task) {
+	const { name, limits, samples = [], statement } = task;
 	fillText($("solve-name"), name);
-	fillText($("solve-limits"), `${time} and ${limits.memory_mb} MB for ${scope}`);
+	fillText($("solve-limits"), limits && limitsOf(task));
 	fillText($("solve-statement"), visible(withNewlines(statement ?? "").trimEnd()));
 	fillRows($("sample-rows"), samples.map(sampleRow), whyNoSamples(task));
 	showDeadline(task);

@@ -124,7 +124,7 @@ function ended(job) {
 function updateSetting() {
 	if (!task) return;
 	const verb = mode() === "input" ? "Run" : "Try";
-	setSetting({ address: `solve/${task.name}`, verb, samples: task.samples, ended });
+	setSetting({ address: `solve/${task.name}`, verb, samples: task.samples ?? [], ended });
 }
 
 /** @param {Task | null} value */
