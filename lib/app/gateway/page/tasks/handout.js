@@ -4,8 +4,6 @@ import { $ } from "../dom.js";
 import { dateWithZone } from "../format.js";
 import { javaFiles } from "./java.js";
 
-const MINUTE_MS = 60_000;
-
 /** @type {TaskSource[]} */
 let starter = [];
 /** @type {FunctionRequest} the fields as the controls first had them */
@@ -19,8 +17,8 @@ const showStarter = javaFiles("tasks-starter", () => ({
 /** A time as the value of a datetime-local control. */
 function localTime(text) {
 	const time = new Date(text);
-	const shifted = new Date(time.getTime() - time.getTimezoneOffset() * MINUTE_MS);
-	return shifted.toISOString().slice(0, "YYYY-MM-DDThh:mm".length);
+	time.setUTCMinutes(time.getUTCMinutes() - time.getTimezoneOffset());
+	return time.toISOString().slice(0, "YYYY-MM-DDThh:mm".length);
 }
 
 function deadlineHint() {
