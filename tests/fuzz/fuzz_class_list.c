@@ -36,9 +36,9 @@ static struct jsl_csv read_back(char separator, const char *text)
 	return csv;
 }
 
-static void check_cell(const char *name)
+static void check_cell(const char *name, bool is_id)
 {
-	jsl_autofree char *cell = client_csv_text(name);
+	jsl_autofree char *cell = client_csv_text(name, is_id);
 	jsl_autofree char *line = client_format("before,%s,after\n", cell);
 	struct jsl_csv csv = read_back(',', line);
 
@@ -88,7 +88,8 @@ static void check_list(struct jsl_bytes data, const struct jsl_class_list_opts *
 
 		MUST(jsl_is_key_name(person->key.text));
 		MUST(jsl_class_list_find(&sheet.list, person->key.text) == person);
-		check_cell(person->name);
+		check_cell(person->name, false);
+		check_cell(person->name, true);
 	}
 	mark.key = key != NULL ? key : sheet.list.people[0].key.text;
 	err = jsl_sheet_fill(&sheet, &report);

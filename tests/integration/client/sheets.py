@@ -106,10 +106,15 @@ class ClassLists(unittest.TestCase):
         self.assertEqual([key for _, key in rows], ["3B-" + key for key in keys.values()])
 
     def test_chosen_columns_name_the_keys(self) -> None:
-        self.assertEqual(keys_of(TABLE, "--column id")[0], ["Ada Lovelace", "'007"])
+        self.assertEqual(keys_of(TABLE, "--column id")[0], ["Ada Lovelace", "007"])
         self.assertEqual(keys_of(UNTITLED, "--column 2 --column 1")[0][1], "lovelace-ada")
         finnish = "Luokka 3b\n" + TABLE.replace(TABLE.split("\n")[0], "Etu,Suku,Posti,Numero")
         self.assertEqual(keys_of(finnish, "--column etu --column Suku"), PEOPLE)
+
+    def test_ids_stay_as_they_are_unless_they_are_formulas(self) -> None:
+        ids = ["6001", "007", "1e5", "3-4", "mar1"]
+        self.assertEqual(keys_of("\n".join(["ID", *ids, "#8", "=9"]), "--column id"),
+                         [*([text, text] for text in ids), ["#8", "8"], ["'=9", "9"]])
 
     def test_a_doubt_gives_a_message_and_no_request(self) -> None:
         cases: list[tuple[str | bytes, str]] = [
@@ -247,7 +252,7 @@ class Results(InFolder):
         table = cells(client("results t --csv",
                              results(*(row("7", label=text) for text in expected))).out)
         self.assertEqual([line[8] for line in table], list(expected.values()))
-        self.assertEqual(table[0][:8], ["'7", "wrong_answer", "3", "5", "3",
+        self.assertEqual(table[0][:8], ["7", "wrong_answer", "3", "5", "3",
                                         "2026-12-18T02:05:11.120Z", "2", "1b"])
 
     def test_sources_stay_in_their_directory(self) -> None:

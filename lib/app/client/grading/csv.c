@@ -2,7 +2,8 @@
 /*
  * Writes CSV; see csv.h. Students choose some of the texts, and a spreadsheet would run
  * "=..." as a formula. It would also turn 007 into 7, and 3-4 or mar1 into dates. Quotes
- * prevent neither, so such a text gets an apostrophe before it.
+ * prevent neither, so such a text gets an apostrophe before it. Names and keys must match
+ * the ids of a course system, so they get one only if they could be a formula.
  */
 
 #include "config.h"
@@ -73,10 +74,14 @@ static bool begins_with_sign(const char *text)
 	return (c >= 0x2000 && c <= 0x303f) || (c >= 0xfe00 && c <= 0xffef);
 }
 
+/* Brightspace writes its ids as #6001. */
+static bool is_safe_id(const char *text)
+{
+	return *text == '#' || !begins_with_sign(text);
+}
+
 static bool stays_text(const char *text)
 {
-	if (*text == '\0')
-		return true;
 	for (size_t i = 0; i < JSL_COUNT(truths); i++)
 		if (strcasecmp(text, truths[i]) == 0)
 			return false;
@@ -91,7 +96,7 @@ static bool begins_formula(const char *text)
 	return *text != '\0' && strchr(FORMULA_SIGNS, *text) != NULL;
 }
 
-char *client_csv_text(const char *text)
+char *client_csv_text(const char *text, bool is_id)
 {
 	jsl_autofree char *visible = client_inline(text);
 	bool quoted = strpbrk(visible, ",;\"") != NULL;
@@ -99,7 +104,7 @@ char *client_csv_text(const char *text)
 
 	if (quoted)
 		*to++ = '"';
-	if (!stays_text(visible))
+	if (*visible != '\0' && !(is_id ? is_safe_id(visible) : stays_text(visible)))
 		*to++ = '\'';
 	for (const char *at = visible; *at != '\0'; at++) {
 		*to++ = *at;
@@ -131,11 +136,12 @@ void client_csv_print_row(const char *const *fields, const json_t *row)
 {
 	for (; *fields != NULL; fields++) {
 		const json_t *value = json_object_get(row, *fields);
+		bool is_id = strcmp(*fields, "name") == 0 || strcmp(*fields, "key") == 0;
 		jsl_autofree char *cell =
 			json_is_integer(value)
 				? client_format("%lld",
 						(long long)json_integer_value(value))
-				: client_csv_text(client_string(row, *fields, ""));
+				: client_csv_text(client_string(row, *fields, ""), is_id);
 
 		printf("%s%c", cell, fields[1] != NULL ? ',' : '\n');
 	}

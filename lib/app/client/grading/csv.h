@@ -5,9 +5,11 @@
 /* Writes tables that spreadsheets open unchanged. */
 
 #include <jansson.h>
+#include <stdbool.h>
 
-/** @text as a cell (given) that a spreadsheet takes as text. */
-char *client_csv_text(const char *text);
+/** @text as a cell (given) that a spreadsheet takes as text; with @is_id, as anything but
+ * a formula. */
+char *client_csv_text(const char *text, bool is_id);
 
 /** Print the byte-order mark that Excel needs to read UTF-8, except on a terminal. */
 void client_csv_print_mark(void);

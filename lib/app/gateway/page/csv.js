@@ -3,10 +3,12 @@
 //
 // Students choose some of the texts, and a spreadsheet would run "=..." as a formula. It would also
 // turn 007 into 7, and mar1 into a date. Quotes prevent neither, so such a text gets an apostrophe.
+// Names and keys must match the ids of a course system, so only formulas among them get one.
 import { visible } from "./format.js";
 import { download } from "./transfer.js";
 
 const BYTE_ORDER_MARK = "\ufeff"; // Excel needs it to read UTF-8.
+const ID_COLUMNS = ["name", "key"];
 const ABBREVIATION_MIN = 3; // letters of a month or a day
 
 /** The words of numbers, times and dates, in English, German, French and Spanish. */
@@ -37,11 +39,18 @@ function staysText(text) {
 	return !/\d/.test(text) || (text.match(WORD) ?? []).some(isPlainWord);
 }
 
-/** @param {string | number | null | undefined} value */
-function cell(value) {
+/** @param {string} text Brightspace writes its ids as #6001. */
+const isSafeId = text => text.startsWith("#") || !SIGN_AT_START.test(text);
+
+/**
+ * @param {string} column
+ * @param {string | number | null | undefined} value
+ */
+function cell(column, value) {
 	if (typeof value === "number") return `${value}`;
 	const text = visible(value ?? "").replace(/[\t\r\n]/g, " ");
-	const safe = (staysText(text) ? "" : "'") + text.replace(SEMICOLON_BEFORE_FORMULA, ";'");
+	const isPlain = ID_COLUMNS.includes(column) ? isSafeId(text) : staysText(text);
+	const safe = (isPlain ? "" : "'") + text.replace(SEMICOLON_BEFORE_FORMULA, ";'");
 	return /[,;"]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
@@ -53,6 +62,6 @@ export const saveCsv = (name, text) => download(name, [BYTE_ORDER_MARK, text], "
  * @param {object[]} rows
  */
 export function downloadCsv(name, columns, rows) {
-	const lines = [columns, ...rows.map(row => columns.map(column => cell(row[column])))];
+	const lines = [columns, ...rows.map(row => columns.map(column => cell(column, row[column])))];
 	saveCsv(name, lines.map(line => `${line.join(",")}\n`).join(""));
 }
