@@ -101,6 +101,7 @@ class Mistakes(unittest.TestCase):
     def test_a_folder_or_a_key_may_be_named_no(self) -> None:
         with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
             run = client("key --hosting no", answer({"name": "no", "secret": "s"}, 201))
+            self.assertIn("write --hosting=no", run.err)
             self.assertIs(run.requests[0].json()["hosting"], True)
             os.mkdir("no")
             Path("no/B.java").write_text("class B {}")

@@ -113,6 +113,11 @@ class Fields(InFolder):
         self.assertIn(" /functions/f", client("call", answer(b"")).requests[0].line)
         client("undeploy", code=2)
 
+    def test_a_version_without_a_name_gets_a_hint(self) -> None:
+        project(artifact="unbuilt.jar")
+        self.assertIn("rollback NAME 3", client("rollback 3", NO_FUNCTION, code=125).err)
+        self.assertNotIn("NAME", client("rollback g", NO_FUNCTION, code=125).err)
+
 
 class Paths(InFolder):
     def test_a_wildcard_selects_exactly_one_application(self) -> None:

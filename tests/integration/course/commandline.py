@@ -5,6 +5,7 @@ import csv
 import json
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 import classroom
@@ -17,16 +18,17 @@ Run = subprocess.CompletedProcess[str]
 
 
 class Course:
-    """Uses the jsl-client that has the version of the cluster's gateway."""
+    """By default, uses the jsl-client that has the version of the cluster's gateway."""
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster, self.dir = cluster, cluster.dir / "course"
         cluster.write_secret("admin.key", ADMIN_TOKEN)
         classroom.write_files(self.dir)
 
-    def run(self, *words: str, key: str = "admin", code: int = 0) -> Run:
+    def run(self, *words: str, key: str = "admin", code: int = 0,
+            programs: Path | None = None) -> Run:
         gateway = self.cluster.gateway
-        command = [f"{gateway.programs}/jsl-client", "-g", gateway.client.url(),
+        command = [f"{programs or gateway.programs}/jsl-client", "-g", gateway.client.url(),
                    "--token-file", f"{self.cluster.dir}/{key}.key", *words]
         run = subprocess.run(command, cwd=self.dir, stdin=subprocess.DEVNULL, capture_output=True,
                              encoding="utf-8", timeout=5 * WAIT_S)

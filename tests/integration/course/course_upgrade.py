@@ -34,6 +34,19 @@ def upgrade(node: Node) -> None:
     wait_for("all peers", lambda: cluster.peers_in_role("LEADING", "FOLLOWING") == cluster.peers)
 
 
+def check_refusals(course: Course) -> None:
+    """A feature that a node of 0.3 would ignore is refused, with the advice to upgrade."""
+    source = f"{EARLY[0].id}/Main.java"
+    task = "sum", "--cases", "faulty/sum", "--private"
+    for words in (("deploy", *task, "--deadline", "2020-01-31T23:59:00Z"),
+                  ("deploy", *task, "--statement", source),
+                  ("deploy", *task, "--starter", source),
+                  ("test", "--function", "sum", "--try", source),
+                  ("regrade", "sum")):
+        refusal = course.run(*words, "--retry", "0", code=125, programs=BIN).stderr
+        expect("upgrade" in refusal, refusal)
+
+
 def check_rolling_upgrade(cluster: Cluster) -> None:
     course, api = Course(cluster), cluster.gateway.client
     course.create_keys()
@@ -47,8 +60,8 @@ def check_rolling_upgrade(cluster: Cluster) -> None:
     for node in *cluster.peers[:2], cluster.gateway:
         upgrade(node)
         check_kept(stored, course.lines("results", "sum"))
-    refusal = course.run("regrade", "sum", "--retry", "3", code=125).stderr
-    expect("upgrade" in refusal, refusal)
+        check_refusals(course)
+    check_kept(stored, course.lines("results", "sum"))
     course.submit_history(DURING_UPGRADE)
     stored = course.lines("results", "sum")
     upgrade(cluster.peers[2])

@@ -344,8 +344,14 @@ static int check_stray(const struct client_line *line, struct stray stray)
 		return 0;
 	/* Scripts may rely on "key --hosting no" for a key with the name "no". */
 	if (line->n_words > 1 && stray.word == line->words[1] &&
-	    client_option_is_released(stray.row->name))
+	    client_option_is_released(stray.row->name)) {
+		if (stray.row->kind != FLAG)
+			client_complain(
+				"warning: '%s' is taken as a name; to give the option "
+				"this value, write --%s=%s",
+				stray.word, stray.row->name, stray.word);
 		return 0;
+	}
 	if (stray.row->kind == FLAG)
 		return refuse_value(stray.row);
 	client_complain("--%s %s: the value needs an equals sign; did you mean --%s=%s?",
@@ -507,8 +513,10 @@ const char *client_option_outside(const struct client_line *line, uint64_t group
 
 const char *client_option_of_field(const char *field)
 {
+	/* An option that reads files, such as --statement, has the name of its field. */
 	for (size_t i = 0; i < JSL_COUNT(rows); i++)
-		if (rows[i].field != NULL && strcmp(rows[i].field, field) == 0)
+		if (strcmp(rows[i].field != NULL ? rows[i].field : rows[i].name, field) ==
+		    0)
 			return rows[i].name;
 	return NULL;
 }

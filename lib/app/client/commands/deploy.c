@@ -426,6 +426,11 @@ int client_rollback(const struct client *c, const struct client_line *line)
 	if (client_lacks_route(&reply))
 		return refuse_old_gateway(c, "roll back", "deploy the older code again");
 	r = print_outcome(&rollout, body, &reply, NULL, NULL);
+	if (reply.status == 404 && line->n_words == 2 &&
+	    name[strspn(name, "0123456789")] == '\0')
+		client_complain("to choose a version, name the function too: jsl-client "
+				"rollback NAME %s",
+				name);
 	if (client_in_doubt(&reply))
 		client_complain(
 			"before you try again, check whether the rollback has added "
