@@ -46,7 +46,11 @@ class Regrade(unittest.TestCase):
         rows = page(row("a", 2, outdated=True))
         run = client("regrade t", rows, STARTED, page(), rows, code=1)
         self.assertRegex(run.out, b"\na .* still outdated\n")
-        self.assertIn("repeat: jsl-client regrade t", run.err)
+        self.assertRegex(run.err, "(?s)jobs --function t.*jobs-mb.*repeat: jsl-client regrade t")
+
+    def test_the_list_of_jobs_marks_its_jobs(self) -> None:
+        jobs = answer({"jobs": [{"id": "1", "regrade": True}], "next": None})
+        self.assertIn(b"  (regrade)\n", client("jobs", jobs).out)
 
     def test_a_failed_wait_prints_no_changes(self) -> None:
         run = client("regrade t", page(row("a", 1)), STARTED, NO_FUNCTION, code=125)

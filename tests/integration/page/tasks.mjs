@@ -378,6 +378,10 @@ await test("a regrade waits for a leader, survives a reload and lists the change
 		"prints-1", "ok 1 of 1 case", "wrong answer 0 of 1 case", "prints-2", "wrong answer 0 of 1 case", "ok 1 of 1 case",
 	]);
 	await audit(page);
+	running.results[0].regrading = false;
+	await page.route("**/results?*", results => results.fulfill({ json: running }));
+	await page.reload();
+	await sees(page, "#tasks-regrade-state", "could not be judged. Look for cancelled or failed jobs");
 });
 
 await test("deleting a function that was a task says how many results are lost", async () => {

@@ -181,6 +181,22 @@ static void compare(const struct client *c, const json_t *before, const json_t *
 	}
 }
 
+/* The cluster does not record why it has skipped a submission. */
+static void advise_on_outdated(const char *name)
+{
+	client_complain(
+		"unless the task has changed, look for a cancelled or failed job: "
+		"jsl-client jobs --function %s",
+		name);
+	client_complain(
+		"a submission gets no job if it exceeds the owner's quota, which an "
+		"administrator can raise: jsl-client key OWNER --jobs-mb N");
+	client_complain("to see why a job is refused, submit that solution as the owner: "
+			"jsl-client test --function %s FILE",
+			name);
+	client_complain("then repeat: jsl-client regrade %s", name);
+}
+
 static int report(const struct client *c, const char *name, long long version,
 		  const json_t *before)
 {
@@ -197,10 +213,9 @@ static int report(const struct client *c, const char *name, long long version,
 			result.n_changed, json_array_size(after));
 	if (result.n_outdated == 0)
 		return 0;
-	client_complain("%zu of %zu results are still outdated, because a job was "
-			"cancelled or could not run, or the task has changed; repeat: "
-			"jsl-client regrade %s",
-			result.n_outdated, json_array_size(after), name);
+	client_complain("%zu of %zu results are still outdated", result.n_outdated,
+			json_array_size(after));
+	advise_on_outdated(name);
 	return 1;
 }
 

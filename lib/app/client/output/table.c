@@ -84,6 +84,16 @@ static char *message(const char *text)
 			     crash + 1);
 }
 
+/* A try always has own_cases, too. */
+static const char *grading_remark(const json_t *job)
+{
+	if (json_is_true(json_object_get(job, "regrade")))
+		return " (regrade)";
+	if (json_is_true(json_object_get(job, "try")))
+		return " (try)";
+	return json_is_true(json_object_get(job, "own_cases")) ? " (own cases)" : "";
+}
+
 static char *remarks(const json_t *job)
 {
 	const char *until = client_string(job, "delayed_until", NULL);
@@ -98,9 +108,7 @@ static char *remarks(const json_t *job)
 		json_is_true(json_object_get(job, "stored_solution"))
 			? " (stored solution)"
 			: "",
-		json_is_true(json_object_get(job, "try"))	  ? " (try)"
-		: json_is_true(json_object_get(job, "own_cases")) ? " (own cases)"
-								  : "");
+		grading_remark(job));
 
 	return *all != '\0' ? client_format("%s", all + 1) : NULL;
 }

@@ -13,6 +13,9 @@ import { fetchResults } from "./requests.js";
 import { verdict } from "./results.js";
 
 const STORAGE_KEY = "jsl_regrades";
+const NOT_JUDGED_ADVICE =
+	"Some submissions could not be judged. Look for cancelled or failed jobs under Jobs. " +
+	"If there are none, submit such a solution as the task's owner to see why it is refused.";
 
 /** @type {Record<string, Regrade>} by user and task */
 const regrades = JSON.parse(load("session", STORAGE_KEY) ?? "{}");
@@ -75,6 +78,7 @@ function showIdle(task, results) {
 	const sentences = [
 		changes && `Regrade finished: ${count(changes.length, "result")} changed.`,
 		outdated && `${count(outdated, "result")} ${outdated === 1 ? "is" : "are"} outdated.`,
+		outdated && changes && NOT_JUDGED_ADVICE,
 		outdated && `Choose Regrade to apply the tests of version ${task.version}.`,
 	];
 	const rows = (changes ?? []).map(one => row(one.key, verdict(one.before), verdict(one.after)));
