@@ -89,6 +89,10 @@ class Api(WithTask):
         teacher.expect(413, "PUT", TASK, {"starter": [{"name": "A.java", "text": "x" * 2**18}]})
         self.assertEqual(seen(), SETTINGS)
 
+    def test_a_task_for_only_its_owner_is_closed(self) -> None:
+        teacher.ok("PUT", TASK, {"access": "owner"})
+        self.assertIn("task sum is closed", student.expect(403, "POST", "/jobs", JOB)["detail"])
+
     def test_students_see_only_what_they_can_use(self) -> None:
         listed, = student.expect(200, "GET", "/functions")["functions"]
         self.assertEqual(settings_of(listed), {"deadline": FUTURE})
@@ -99,11 +103,12 @@ class Api(WithTask):
 
 
 class CommandLine(WithTask):
-    def jsl(self, words: str, token: str = teacher.token, code: int = 0) -> str:
-        """Returns what the terminal shows."""
+    def jsl(self, words: str, token: str = teacher.token, code: int = 0,
+            terminal: bool = True) -> str:
+        """Returns what the terminal shows, or otherwise only standard output."""
         Path("token").write_text(token)
         done = execute([CLIENT, "-g", admin.url(), "--token-file", "token", *words.split()],
-                       b"", True)
+                       b"", terminal)
         self.assertEqual(done.returncode, code, done)
         return done.stdout.decode()
 
@@ -115,6 +120,14 @@ class CommandLine(WithTask):
         for data in b"%PDF-1.4", b"PK\3\4\0\0", b"{\\rtf1}":
             Path("text").write_bytes(data)
             self.assertIn("not plain text", self.jsl("update sum --statement text", code=2))
+
+    def test_a_starter_file_can_have_any_usual_encoding(self) -> None:
+        for encoding in "utf-8-sig", "utf-16", "cp1252":
+            source = f"class A {{}} // {encoding}: 5 €"
+            Path("A.java").write_text(source, encoding)
+            screen = self.jsl("update sum --starter A.java")
+            self.assertEqual(seen()["starter"], [{"name": "A.java", "text": source}])
+            self.assertEqual("Windows-1252" in screen, encoding == "cp1252")
 
     def test_a_project_file_names_the_files(self) -> None:
         for name in "t/1.in", "t/1.ans", "text":
@@ -136,9 +149,29 @@ class CommandLine(WithTask):
 
     def test_a_student_reads_the_task_without_control_characters(self) -> None:
         teacher.ok("PUT", TASK, {"statement": "Add\x1b[2J\nthem"})
-        screen = self.jsl("functions sum", student.token)
-        self.assertRegex(screen, r"(?s)Add.*\nthem.*Input:\s+1 2.*output:\s+3.*deadline is .* 2099")
-        self.assertNotIn("\x1b", screen)
+        for terminal in True, False:
+            text = self.jsl("functions sum", student.token, terminal=terminal)
+            self.assertRegex(text, r"(?s)^Add.*\nthem.*Input:\s+1 2.*output:\s+3.*"
+                             r"cpu_ms.*deadline is .* 2099")
+            self.assertNotRegex(text, "\x1b|VERSION|/fn/")
+
+    def test_the_owner_gets_the_versions_and_the_statement(self) -> None:
+        self.assertRegex(self.jsl("functions sum", terminal=False), "(?s)^NAME.*\n\nAdd ä")
+
+    def test_without_a_statement_only_submit_only_keys_get_no_table(self) -> None:
+        teacher.ok("PUT", TASK, {"statement": ""})
+        self.assertRegex(self.jsl("functions sum", student.token, terminal=False), "^Sample 1")
+        ordinary = admin.with_new_key("ordinary")
+        for token in teacher.token, ordinary.token:
+            self.assertRegex(self.jsl("functions sum", token, terminal=False), "^NAME.*\nsum.*\n$")
+        self.assertNotIn("/fn/", self.jsl("functions sum", ordinary.token))
+
+    def test_the_list_shows_which_tasks_are_open(self) -> None:
+        self.assertRegex(self.jsl("functions"), r"ACCESS +TASK +DEADLINE\s+sum.* open +2099-01-31T")
+        teacher.ok("PUT", TASK, {"deadline": PAST})
+        self.assertRegex(self.jsl("functions"), f"closed +{PAST}")
+        teacher.ok("PUT", TASK, {"deadline": None, "access": "owner"})
+        self.assertRegex(self.jsl("functions"), "closed +-")
 
     def test_saving_the_starter_files_never_replaces_work(self) -> None:
         saved = Path("work/app/Sum.java")

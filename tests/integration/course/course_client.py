@@ -52,7 +52,7 @@ def correct_the_answer() -> None:
 def check_that_a_late_student_can_only_read_and_try(deadline: datetime) -> None:
     run = course.run("functions", "sum", key=LATECOMER.id)
     shown = run.stdout + run.stderr
-    expect(STATEMENT in shown and "secret/" not in shown, shown)
+    expect(STATEMENT in run.stdout and "secret/" not in shown, shown)
     course.submit(LATECOMER, "sum", SUM, "--try")
     refusal = course.submit(LATECOMER, "sum", SUM, code=125).stderr
     expect(f"{deadline:%Y-%m-%dT%H:%M:%S}" in refusal, refusal)

@@ -73,6 +73,20 @@ bool jsl_store__require_hosting(struct jsl_store *s, struct jsl_store_waiter *w,
 	return !w->replied;
 }
 
+static void refuse_non_owner(struct jsl_store *s, struct jsl_store_waiter *w,
+			     const struct jsl_state_version *v)
+{
+	if (jsl_assignment_is(&s->state, v))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "the task %s is closed, so this submission was not "
+				  "accepted; only its owner can open it",
+				  v->meta->name);
+	else
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "only its owner may call the function %s",
+				  v->meta->name);
+}
+
 /* True if the caller of @w may use @v with the request @own. Otherwise refuses @w. */
 static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
 		    const Store__Request *own, const struct jsl_state_version *v)
@@ -88,9 +102,7 @@ static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
 				  own->function);
 	else if (access == STORE__ACCESS__ACCESS_OWNER &&
 		 !jsl_state_may_read(w->caller, v->owner) && JSL_RULE(S24_OWNER))
-		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
-				  "only its owner may call the function %s",
-				  own->function);
+		refuse_non_owner(s, w, v);
 	else if (!jsl_store__check_student(s, w, own, v))
 		return false;
 	else if (field != NULL && jsl_store__gets_answer_only(s, w, v) &&
