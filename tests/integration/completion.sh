@@ -42,12 +42,14 @@ commands=$("$client" --help | grep -oE '^  [a-z]+' | tr -d ' ' | LC_ALL=C sort)
 same "commands" "$commands" "$(completed jsl-client '')"
 same "jsl-client --verb" --verbose "$(completed "$client" --verb)"
 
-# described COMMAND: prints the options in its help. init and update refer to the help of deploy.
+# described COMMAND: prints the options in its help. init and update refer to the help of deploy,
+# and undeploy has its option in the usage line.
 described() {
 	"$client" help "$1" | sed -nE 's/^  (-.,|   ) (--[a-z-]+).*/\2/p'
 	case $1 in
 	init) described deploy | grep -vxE -- '--(json|retry|watch)' ;;
 	update) described deploy | grep -vx -- --watch ;;
+	undeploy) "$client" help undeploy | head -n 1 | grep -oE -- '--[a-z-]+' ;;
 	esac
 }
 
