@@ -6,6 +6,8 @@ EXTRA_DIST += %D%/heap_probe.c %D%/soak.py %D%/soak_census.py %D%/soak_cluster.p
 	%D%/soak_faults.py %D%/soak_files.py %D%/soak_handlers.py %D%/soak_http.py \
 	%D%/soak_jdk.py %D%/soak_kind.py %D%/soak_ledger.py %D%/soak_tasks.py \
 	%D%/soak_ticks.py %D%/soak_uses.py %D%/weeks.sh %D%/Packed.java
+EXTRA_DIST += %D%/soak_functions.py %D%/soak_rollouts.py %D%/soak_sleep.py \
+	%D%/soak_streams.py %D%/Witness.java
 
 check_PROGRAMS += %D%/jsl-peer
 %C%_jsl_peer_SOURCES = $(bin_jsl_peer_SOURCES) %D%/short_hour.c

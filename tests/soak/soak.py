@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Five peers and two gateways serve clients that use all features, while faults come at random.
-No job may be lost and no answer wrong. Handlers, files, schedules and private tasks have ledgers
-of their own. A voter that mostly leads, a worker and a gateway are never restarted. In the end
-they must have no more memory, descriptors, processes and files than after the warm-up. Last, all
-nodes restart, and the first jobs, files and rows of the run must still be there.
+No job may be lost and no answer wrong. Handlers, rollouts, streams, hibernation, files, schedules
+and private tasks have rules of their own. A voter that mostly leads, a worker and a gateway are
+never restarted. In the end they must have no more memory, descriptors, processes and files than
+after the warm-up. Last, all nodes restart, and the first jobs, files and rows of the run must
+still be there.
 
 The same seed gives the same faults and requests, at other times.
 """
@@ -32,13 +33,19 @@ from soak_files import files
 from soak_handlers import Handlers
 from soak_http import ask, counts, metrics
 from soak_ledger import ledger
+from soak_rollouts import Rollouts
+from soak_sleep import Sleeper
+from soak_streams import Streams
 from soak_tasks import Tasks
 from soak_ticks import Schedules
 
 CLIENTS = 12
 PROGRESS_S = 600
 # Files come last, because the others release theirs when they settle.
-KINDS = {'schedules': Schedules(), 'handlers': Handlers(), 'tasks': Tasks(), 'files': files}
+KINDS = {'schedules': Schedules(), 'handlers': Handlers(), 'tasks': Tasks(), 'streams': Streams(),
+         'sleeping handler': Sleeper('sleeping-handler', {'handler': 'Witness'}),
+         'sleeping server': Sleeper('sleeping-server', {'server': True}),
+         'rollouts': Rollouts(), 'files': files}
 USES = soak_uses.USES | {use: n for kind in KINDS.values() for use, n in kind.uses().items()}
 
 

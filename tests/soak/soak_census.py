@@ -25,7 +25,8 @@ PR_SET_CHILD_SUBREAPER = 36
 JAR_COMPILERS_MAX = 4
 BUSY = ('queue_waiting', 'queue_running', 'queue_finished', 'queue_bytes', 'store_unfinished',
         'jobs_running', 'jobs_held', 'runner_running', 'flights', 'links_strangers',
-        'instance_memory_bytes', 'instance_calls_running', 'instance_calls_waiting')
+        'instance_memory_bytes', 'instance_calls_running', 'instance_calls_waiting',
+        'instance_image_bytes')
 # The growth that is allowed; none for other resources. Tables keep their largest size, a gateway
 # remembers 256 KB of Idempotency-Keys, and malloc keeps free memory. The journal file before a
 # snapshot may stay until the next one. A writer keeps its last file open.

@@ -24,6 +24,7 @@ SETTINGS = '''
 queue { max-deaths = 100 drain-ms = 2000 result-keep-ms = 30000 }
 runner { slots = 1 compile-wall-ms = 600000 wall-ms = 600000 file-cache-mb = 8 unpacked-mb = 1 }
 gateway-limits { queue-wait-ms = 600000 request-ms = 600000 }
+functions { stream-drain-ms = 600000 }
 jobs { journal-mb = 8 }
 cache { size-mb = 1 }
 log { size-mb = 1 keep = 2 }

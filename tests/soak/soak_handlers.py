@@ -9,14 +9,14 @@ soak_calls.py has stricter rules for one fault at a time.
 """
 import collections
 import threading
-import time
 from random import Random
 
 from fixture import WAIT_S, same
-from soak_cluster import GATEWAYS, Node, outages, wait_for
+from soak_cluster import GATEWAYS, Node, wait_for
 from soak_files import files, jar
-from soak_http import Answer, ask, delete, exchange
-from soak_kind import Kind, Uses
+from soak_functions import Caller
+from soak_http import Answer, ask, delete
+from soak_kind import Uses
 from soak_uses import function_names, word
 
 KEPT_VERSIONS = 10
@@ -52,7 +52,7 @@ class Target:
         self.oldest = 0
 
 
-class Handlers(Kind):
+class Handlers(Caller):
     """The ledger has the mark of each version of "echo", and the history of its two names."""
 
     def __init__(self) -> None:
@@ -73,19 +73,6 @@ class Handlers(Kind):
     def verify(self) -> None:
         for target in (self.newest, self.alias):
             self.spread(target)
-
-    def call(self, request: str, gateway: Node | None = None) -> Answer | None:
-        """The answer of a handler, or None if a fault has lost the call."""
-        began = time.time()
-        answer = exchange(request, (200, 502), None, gateway)
-        if answer.status == 502:
-            same(f'{request} with {answer.body}: its error, and a fault as the cause',
-                 ('lost', True), (answer.headers['JSL-Error'], outages.any_since(began)))
-            self.counts['lost calls'] += 1
-            return None
-        self.counts['calls'] += 1
-        self.counts['cold starts'] += answer.headers['JSL-Cold'] == 'true'
-        return answer
 
     def call_echo(self, method: str, target: Target, text: str,
                   gateway: Node | None = None) -> Answer | None:

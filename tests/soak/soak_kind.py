@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The form in which handlers, files, schedules and tasks take part in the soak."""
+"""The form in which features such as handlers, streams and files take part in the soak."""
 import collections
 from random import Random
 from typing import Callable
