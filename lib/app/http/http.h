@@ -71,8 +71,16 @@ typedef void (*jsl_http_refuse_fn)(struct jsl_http_req *req, int status,
 typedef bool (*jsl_http_gate_fn)(void *arg, const struct jsl_http_req *req,
 				 struct jsl_http_pass *ret_pass);
 
+/* What the server knows about a request when it asks about the request's host. */
+enum jsl_http_host_hint {
+	JSL_HTTP_HOST_DIRECT,
+	JSL_HTTP_HOST_FROM_PROXY,
+	JSL_HTTP_HOST_NO_ROUTE, /* a second question: the server lacks the path */
+};
+
 /** True if the host @name, without a port or a final dot, belongs to foreign code. */
-typedef bool (*jsl_http_host_fn)(void *arg, struct jsl_bytes name, bool from_proxy);
+typedef bool (*jsl_http_host_fn)(void *arg, struct jsl_bytes name,
+				 enum jsl_http_host_hint hint);
 
 enum jsl_http_method {
 	JSL_HTTP_GET, /* and HEAD */

@@ -102,7 +102,7 @@ static void route_host(const struct jsl_http__rules *rules,
 }
 
 static bool find_host(const struct jsl_http__rules *rules,
-		      const struct jsl_http__head *head, bool from_proxy,
+		      const struct jsl_http__head *head, enum jsl_http_host_hint hint,
 		      struct jsl_http__route_match *m)
 {
 	struct jsl_http__str name;
@@ -113,7 +113,7 @@ static bool find_host(const struct jsl_http__rules *rules,
 	if (name.len > 0 && name.p[name.len - 1] == '.')
 		name.len--;
 	if (!rules->is_call_host(rules->host_arg, (struct jsl_bytes){name.p, name.len},
-				 from_proxy))
+				 hint))
 		return false;
 	route_host(rules, head, name, m);
 	return true;
@@ -332,10 +332,17 @@ void jsl_http__match(const struct jsl_http__rules *rules,
 		     const struct jsl_http__head *head, bool from_proxy,
 		     struct jsl_http__last_key *last_key, struct jsl_http__route_match *m)
 {
+	enum jsl_http_host_hint hint =
+		from_proxy ? JSL_HTTP_HOST_FROM_PROXY : JSL_HTTP_HOST_DIRECT;
+
 	*m = (struct jsl_http__route_match){.body_max = rules->body_max};
-	m->has_own_host = find_host(rules, head, from_proxy, m);
-	if (!m->has_own_host)
+	m->has_own_host = find_host(rules, head, hint, m);
+	if (!m->has_own_host) {
 		find_route(rules, head, m);
+		if (m->route == NULL)
+			m->has_own_host =
+				find_host(rules, head, JSL_HTTP_HOST_NO_ROUTE, m);
+	}
 	m->origin_ok = origin_ok(rules, head, m);
 	m->host_ok = m->has_own_host || host_ok(rules, head);
 	if (m->host_ok && m->origin != NULL && is_preflight(head))

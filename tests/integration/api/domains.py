@@ -69,6 +69,22 @@ class Hosts(unittest.TestCase):
         for host in "a.shop.test", "shop.tes", "a" * 300 + ".test":
             api.expect(403, "GET", "/", Host=host)
 
+    def test_a_gateway_without_a_catalog_asks_for_a_retry(self) -> None:
+        with Cluster() as leaderless:
+            leaderless.gateway.settings = cluster.gateway.settings
+            leaderless.configure()
+            leaderless.gateway.start()
+            client = leaderless.gateway.client
+            client.retry("GET", "/healthz")
+            for address, host, path, verdict in (
+                    (PROXY, "shop.test", "/", (503, "no_leader")),
+                    (STRANGER, "shop.test", "/cart", (503, "no_leader")),
+                    (STRANGER, "shop.test", "/healthz", (403, None)),
+                    (STRANGER, "console.test:8443", "/cart", (404, None))):
+                self.assertEqual(send_from(address, client, "GET", path, Host=host).verdict,
+                                 verdict, f"{host}{path}")
+        api.expect(403, "GET", "/cart", Host="other.test")
+
     def test_a_domain_gives_no_access(self) -> None:
         claim(api, 201, "closed", "closed.test")
         self.assertEqual(get_from(PROXY, "/", Host="closed.test").verdict, (401, "no_key"))

@@ -10,6 +10,7 @@
 #include "app/gateway/invoke/hosts.h"
 #include "app/http/call.h"
 #include "app/store/model/domains.h"
+#include "base/clock.h"
 
 #define NAME_SIZE (JSL_DOMAIN_HOST_MAX + 1)
 
@@ -69,11 +70,23 @@ static bool read_custom_domain(const struct jsl_gateway *g, struct jsl_bytes hos
 	       copy_in_lower_case(host, ret_name) && jsl_domain_is_host(ret_name);
 }
 
+static bool awaits_first_catalog(const struct jsl_gateway *g)
+{
+	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
+
+	return !jsl_store_client_has_old_leader(g->store_client) &&
+	       jsl_catalog_age_us(catalog, jsl_now_us()) == UINT64_MAX;
+}
+
 /*
  * A proxy forwards any host, and keeps the certificate of a domain that has been removed.
  * Scripts of the former function may still be in browsers, so that host gets no console.
+ *
+ * Without a catalog, any other host may be a custom domain or a name of the gateway. The
+ * gateway keeps its own paths there, because operators need them during an outage.
  */
-bool jsl_hosts_is_for_functions(void *arg, struct jsl_bytes host, bool from_proxy)
+bool jsl_hosts_is_for_functions(void *arg, struct jsl_bytes host,
+				enum jsl_http_host_hint hint)
 {
 	const struct jsl_gateway *g = arg;
 	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
@@ -81,7 +94,8 @@ bool jsl_hosts_is_for_functions(void *arg, struct jsl_bytes host, bool from_prox
 
 	if (is_below_domain(g, host))
 		return true;
-	if (from_proxy)
+	if (hint == JSL_HTTP_HOST_FROM_PROXY ||
+	    (hint == JSL_HTTP_HOST_NO_ROUTE && awaits_first_catalog(g)))
 		return read_custom_domain(g, host, name);
 	return jsl_catalog_has_domains(catalog) && read_custom_domain(g, host, name) &&
 	       jsl_catalog_find_domain(catalog, name) != NULL;

@@ -19,7 +19,8 @@
 const char *jsl_hosts_reserved_by(const struct jsl_gateway *g, struct jsl_bytes host);
 
 /** The jsl_http_host_fn of the gateway @arg. */
-bool jsl_hosts_is_for_functions(void *arg, struct jsl_bytes host, bool from_proxy);
+bool jsl_hosts_is_for_functions(void *arg, struct jsl_bytes host,
+				enum jsl_http_host_hint hint);
 
 /** Reads the function and the alias that @host names. Neither of them has to exist. */
 bool jsl_hosts_resolve(const struct jsl_gateway *g, struct jsl_bytes host,
