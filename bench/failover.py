@@ -25,7 +25,8 @@ one thing to the leader, and restarts, resumes or joins it afterwards:
 For the last, and once more for kill -9, each node is a host of its own (hosts.py: a
 network namespace, with a router between them); where that is not allowed these two are
 skipped with a line. Elsewhere all are on one loopback, where jsl may trust a refused
-connection (R13): that is why kill -9 is in the table twice.
+connection (R13): that is why kill -9 is in the table twice. For jsl, the row "trusted"
+repeats it between hosts with trust-refused = yes.
 
 -k measures only kill -9 and the clean stop on one host. Their few milliseconds need many
 rounds. With -t the systems take so many turns, because a machine's speed drifts.
@@ -64,7 +65,7 @@ import time
 
 import hosts
 import lab
-from failover_systems import N, SYSTEMS
+from failover_systems import N, SYSTEMS, JslTrusting
 
 AGREE_S = 60  # the longest wait for a cluster to agree, and for a next leader
 
@@ -72,6 +73,7 @@ FAULTS = {"kill -9": signal.SIGKILL, "clean stop": signal.SIGTERM,
           "pause": signal.SIGSTOP}
 CUT = "cut"
 ON_HOSTS = {"kill -9, hosts": signal.SIGKILL, CUT: CUT}
+TRUSTED = {"kill -9, hosts, trusted": signal.SIGKILL}
 
 
 class Figures:
@@ -155,12 +157,12 @@ def play_all(system, name, how, rounds, results):
     lab.say(f"{system.name}: {name}: {done} rounds")
 
 
-def measure_hosts(make, rounds, results):
+def measure_hosts(make, faults, rounds, results):
     """The same on hosts of their own, where the network can fail, too."""
     network = hosts.Hosts(N)
     system = make(network)
     system.start_all()
-    for name, how in ON_HOSTS.items():
+    for name, how in faults.items():
         play_all(system, name, how, rounds, results)
     system.close()
     network.close()
@@ -188,7 +190,7 @@ def compare(ours, before, cold):
     """The medians of two versions, side by side."""
     print("jsl beside jsl-before")
     lab.row("ms, quorum p50", "jsl", "before", "ratio")
-    rows = {fault: (ours[fault].quorum, before[fault].quorum) for fault in ours}
+    rows = {fault: (ours[fault].quorum, before[fault].quorum) for fault in before}
     rows["cold start"] = cold["jsl"], cold["jsl-before"]
     for name, (a, b) in rows.items():
         lab.row(name, lab.ms(a, 50), lab.ms(b, 50),
@@ -212,7 +214,7 @@ def goals(results):
         a, b = (lab.percentile(f["kill -9"].quorum, 50) for f in (ours, theirs))
         rows.insert(0, (f"kill -9, p50 <= 1/5 of ZooKeeper's ({a / b:.2f} of it)",
                         a <= b / 5))
-    for fault in ours if journal else ():
+    for fault in journal or ():
         a, b = (lab.percentile(f[fault].quorum, 50) for f in (journal, results[without]))
         rows.append((f"{fault}, with a journal: p50 <= 1.1 of {without} ({a / b:.2f} of it)",
                      a <= 1.1 * b))
@@ -248,7 +250,9 @@ def main():
             random.seed(args.s)
             measure(SYSTEMS[key], faults, args.n, all_results[key], cold[key])
             if not no_hosts and not args.k:
-                measure_hosts(SYSTEMS[key], args.n, all_results[key])
+                measure_hosts(SYSTEMS[key], ON_HOSTS, args.n, all_results[key])
+                if key == "jsl":
+                    measure_hosts(JslTrusting, TRUSTED, args.n, all_results[key])
     finally:  # what there is, when a cluster does not come up
         for key, results in all_results.items():
             show(SYSTEMS[key].name, results, cold[key])

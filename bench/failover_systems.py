@@ -189,6 +189,12 @@ class JslBefore(Jsl):
         return None if found else "JSL_BEFORE names no build directory with bench/node"
 
 
+class JslTrusting(Jsl):
+    """The same nodes with trust-refused = yes."""
+
+    mode = "trust"
+
+
 class JslJournal(Jsl):
     """The same nodes, while each appends 200 entries a second to a journal."""
 

@@ -9,12 +9,12 @@
  *	US ID rests EPOCH LAST_US	the first "no" since; LAST_US is the last "yes"
  *	US ID joined|suspected|failed|recovered|left OTHER
  *
- *	bench/node DIR PORT N VOTERS FIRST LAST [ask|append [HOSTS]]
+ *	bench/node DIR PORT N VOTERS FIRST LAST [ask|append|trust [HOSTS]]
  *
  * With "ask", a node with the role of a leader is asked every millisecond whether it
  * leads. Without, it is asked only at changes, so that an idle node costs nothing more.
  * With "append", each voter also appends 200 entries a second to a journal. JSL_WRITER is
- * the program jsl-writer.
+ * the program jsl-writer. "trust" is like "ask", with trust-refused = yes.
  *
  * The process runs the nodes FIRST to LAST of the cluster 1 to N. Node I has the
  * address 127.0.0.1, port PORT + I, or the host HOSTS with I in the place of its "%".
@@ -37,7 +37,7 @@ struct bench {
 	struct event_base *base;
 	struct jsl_node_peer peers[JSL_NODE_PEERS_MAX];
 	size_t n_peers, n_left, n_nodes;
-	bool often, appends;
+	bool often, appends, trusts;
 	struct node {
 		struct bench *bench;
 		struct jsl_node *node;
@@ -219,6 +219,7 @@ static void start_node(struct bench *b, const char *dir, size_t at)
 	opts.n_peers = b->n_peers;
 	opts.data_dir = b->peers[at].vote ? dir : NULL;
 	opts.lease_max_ms = 30000; /* as in the programs */
+	opts.trust_refused = b->trusts ? JSL_NODE_TRUST_YES : JSL_NODE_TRUST_AUTO;
 	journal.apply = apply;
 	journal.save = save;
 	journal.load = load;
@@ -232,7 +233,7 @@ static void start_node(struct bench *b, const char *dir, size_t at)
 }
 
 static const char usage[] =
-	"usage: node DIR PORT N VOTERS FIRST LAST [ask|append [HOSTS]]";
+	"usage: node DIR PORT N VOTERS FIRST LAST [ask|append|trust [HOSTS]]";
 
 static size_t number(const char *text, size_t min, size_t max)
 {
@@ -274,6 +275,7 @@ int main(int argc, char **argv)
 	last = number(argv[6], first, b.n_peers);
 	b.often = argc > 7;
 	b.appends = argc > 7 && strcmp(argv[7], "append") == 0;
+	b.trusts = argc > 7 && strcmp(argv[7], "trust") == 0;
 	setvbuf(stdout, NULL, _IOLBF, 0);
 	for (size_t i = 0; i < b.n_peers; i++) {
 		b.peers[i] = (struct jsl_node_peer){.id = i + 1, .vote = i < voters};
