@@ -3,6 +3,9 @@
  * SipHash-2-4; see siphash.h.
  */
 
+#include <endian.h>
+#include <string.h>
+
 #include "base/siphash.h"
 
 static uint64_t rotate(uint64_t x, int bits)
@@ -14,12 +17,12 @@ static uint64_t read_le(const uint8_t *p, size_t n)
 {
 	uint64_t x = 0;
 
-	for (size_t i = 0; i < n; i++)
-		x |= (uint64_t)p[i] << 8 * i;
-	return x;
+	if (n > 0)
+		memcpy(&x, p, n);
+	return le64toh(x);
 }
 
-static void mix(uint64_t v[4], int rounds)
+static inline void mix(uint64_t v[4], int rounds)
 {
 	while (rounds-- > 0) {
 		v[0] += v[1];
@@ -35,7 +38,7 @@ static void mix(uint64_t v[4], int rounds)
 	}
 }
 
-static void absorb(uint64_t v[4], uint64_t word)
+static inline void absorb(uint64_t v[4], uint64_t word)
 {
 	v[3] ^= word;
 	mix(v, 2);
