@@ -9,6 +9,7 @@
 #include "app/gateway/admin/cluster_info.h"
 #include "app/gateway/jobs/text.h"
 #include "app/gateway/render/json.h"
+#include "base/cleanup.h"
 #include "base/run_numbers.h"
 #include "base/utf8.h"
 #include "base/util.h"
@@ -335,7 +336,50 @@ START_TEST(a_worker_that_is_unfit_is_marked)
 }
 END_TEST
 
-SUITE_MAIN("render", text_is_bound_by_the_interface, json_has_every_field,
-	   json_has_every_number_of_the_run, json_keeps_the_order_of_its_keys,
-	   json_escapes_what_a_program_wrote, utf8_is_that_of_the_rfc, ids_have_64_bits,
-	   a_worker_that_is_unfit_is_marked)
+/* Takes @value. */
+static void assert_body_equals_dump(json_t *value)
+{
+	jsl_autofree char *text = json_dumps(value, JSL_JSON_FLAGS);
+	struct jsl_blob *body = jsl_json_body(value);
+	size_t len = strlen(text);
+
+	text[len] = '\n';
+	ck_assert_uint_eq(jsl_blob_len(body), len + 1);
+	ck_assert_mem_eq(jsl_blob_data(body), text, len + 1);
+	jsl_blob_unref(body);
+}
+
+START_TEST(a_body_has_the_values_of_json_dumps)
+{
+	static const char *const texts[] = {
+		"{}",
+		"[[], {}, [[null]], {\"b\": {\"\": true}, \"a\": [false, \"\"]}]",
+		"[0, 1, -1, 9223372036854775807, -9223372036854775808]",
+		"[0.0, -0.0, 1.0, -2.5, 0.001, 1e15, 1e300, 5e-324]",
+	};
+
+	for (size_t i = 0; i < JSL_COUNT(texts); i++)
+		assert_body_equals_dump(json_loads(texts[i], 0, NULL));
+	ck_assert_ptr_null(jsl_json_body(NULL));
+}
+END_TEST
+
+START_TEST(a_body_has_the_escapes_of_json_dumps)
+{
+	json_t *o = json_object();
+
+	for (uint32_t c = 0; c < 0x900; c++) {
+		char text[JSL_UTF8_CHAR_MAX + 2] = "a";
+		size_t len = 1 + jsl_utf8_encode(c, text + 1);
+
+		jsl_json_set(&o, text, json_stringn(text, len));
+	}
+	assert_body_equals_dump(o);
+}
+END_TEST
+
+SUITE_MAIN("render", a_body_has_the_values_of_json_dumps,
+	   a_body_has_the_escapes_of_json_dumps, text_is_bound_by_the_interface,
+	   json_has_every_field, json_has_every_number_of_the_run,
+	   json_keeps_the_order_of_its_keys, json_escapes_what_a_program_wrote,
+	   utf8_is_that_of_the_rfc, ids_have_64_bits, a_worker_that_is_unfit_is_marked)

@@ -92,6 +92,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/piston/piston.c %D%/piston/piston.h \
 	%D%/piston/render.c %D%/piston/render.h \
 	%D%/piston/semver.c %D%/piston/semver.h \
+	%D%/render/dump.c %D%/render/dump.h \
 	%D%/render/fields.c %D%/render/fields.h \
 	%D%/render/json.c %D%/render/json.h \
 	%D%/render/outcome.c %D%/render/outcome.h \

@@ -215,16 +215,3 @@ json_t *jsl_json_problem(int status, const char *code, const char *detail, json_
 		jsl_json_merge(&o, more);
 	return o;
 }
-
-struct jsl_blob *jsl_json_body(json_t *value)
-{
-	jsl_autofree char *text = json_dumps(value, JSL_JSON_FLAGS);
-	size_t len;
-
-	json_decref(value);
-	if (text == NULL)
-		return NULL;
-	len = strlen(text);
-	text[len] = '\n';
-	return jsl_blob_new(text, len + 1);
-}

@@ -11,9 +11,8 @@
 
 #include <jsl/node.h>
 
+#include "app/gateway/render/dump.h"
 #include "app/gateway/render/outcome.h"
-
-#define JSL_JSON_FLAGS (JSON_COMPACT | JSON_REAL_PRECISION(15))
 
 /** An integer; above 2^63 - 1, a string. */
 json_t *jsl_json_integer(uint64_t n);
@@ -41,9 +40,6 @@ json_t *jsl_json_result(const char *id, uint32_t status, const struct jsl_execut
 
 /** A problem document (RFC 9457), with the fields of @more (taken) unless it is NULL. */
 json_t *jsl_json_problem(int status, const char *code, const char *detail, json_t *more);
-
-/** @value (taken; may be NULL) as the body of an answer (given), or NULL. */
-struct jsl_blob *jsl_json_body(json_t *value);
 
 /*
  * These take *@o and @value. A failure frees both and makes *@o NULL, so one check at the
