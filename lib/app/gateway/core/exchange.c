@@ -3,7 +3,6 @@
 
 #include "config.h"
 
-#include <openssl/rand.h>
 #include <string.h>
 
 #include "app/gateway/core/exchange.h"
@@ -11,6 +10,7 @@
 #include "app/gateway/render/json.h"
 #include "app/http/service.h"
 #include "base/cleanup.h"
+#include "base/siphash.h"
 #include "base/util.h"
 
 #define JSON_GROWTH 8 /* the most bytes of JSON for one of output, with its base64 */
@@ -244,6 +244,18 @@ bool jsl_exchange_has_room(struct jsl_exchange *x, size_t bytes)
 
 /* ---- RPCs ---- */
 
+/* The keyed hash of a counter is cheaper than random bytes, and hides the count, too. */
+void jsl_exchange_new_id(struct jsl_gateway *g, size_t len, uint8_t *ret_id)
+{
+	for (size_t at = 0; at < len; at += sizeof(uint64_t)) {
+		uint64_t hash =
+			jsl_siphash(g->id_key, &g->id_counter, sizeof(g->id_counter));
+
+		g->id_counter++;
+		memcpy(ret_id + at, &hash, jsl_min(len - at, sizeof(hash)));
+	}
+}
+
 struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,
 					const Store__RpcRequest *request, uint32_t wait_s,
 					jsl_store_reply_fn fn, void *arg)
@@ -261,8 +273,7 @@ struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,
 		JSL_STORE_SET(&q, api_key_hash, ((ProtobufCBinaryData){0}));
 	if (q.has_request || q.kind == JSL_STORE_RPC(PUT_ALIAS) ||
 	    q.kind == JSL_STORE_RPC(ROLLBACK) || q.kind == JSL_STORE_RPC(REGRADE)) {
-		if (RAND_bytes(x->id, JSL_STORE_ID_RANDOM_LEN) != 1)
-			return NULL;
+		jsl_exchange_new_id(g, JSL_STORE_ID_RANDOM_LEN, x->id);
 		JSL_STORE_SET(&q, id, ((ProtobufCBinaryData){sizeof(x->id), x->id}));
 		ceiling.queue_wait_ms =
 			is_job ? JSL_STORE_JOB_WAIT_MS : (uint32_t)g->queue_wait_ms;

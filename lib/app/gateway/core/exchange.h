@@ -109,6 +109,9 @@ void jsl_exchange_resume(struct jsl_exchange *x,
 void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32_t wait_s,
 		      jsl_exchange_fn fn);
 
+/** Writes an id of @len bytes that clients cannot predict. */
+void jsl_exchange_new_id(struct jsl_gateway *g, size_t len, uint8_t *ret_id);
+
 /**
  * As jsl_store_client_send(), for the client of @x. It adds the client's key and the
  * configured limits. For the kinds that need a new id, it writes one to x->id.

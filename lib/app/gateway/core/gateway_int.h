@@ -86,7 +86,7 @@ struct jsl_gateway {
 	struct jsl_counts counts;
 	struct jsl_history *history;
 	struct jsl_sampler *sampler; /* or NULL */
-	uint8_t id_key[16];	     /* random; for the ids of calls */
+	uint8_t id_key[16];	     /* random; for the ids of jobs and calls */
 	uint64_t id_counter;
 	struct jsl_route_binding bindings[JSL_HTTP_ROUTES_MAX];
 };

@@ -13,23 +13,14 @@
 #include "app/http/service.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
-#include "base/siphash.h"
 #include "base/util.h"
 
-/* The keyed hash of a counter is cheaper than random bytes, and hides the count, too. */
 void jsl_call_name(struct jsl_exchange *x)
 {
-	struct jsl_gateway *g = x->gateway;
+	uint8_t id[JSL_REQUEST_ID_LEN / 2];
 
-	for (size_t at = 0; at < JSL_REQUEST_ID_LEN; at += 2 * sizeof(uint64_t)) {
-		uint64_t hash =
-			jsl_siphash(g->id_key, &g->id_counter, sizeof(g->id_counter));
-		uint8_t bytes[sizeof(hash)];
-
-		g->id_counter++;
-		memcpy(bytes, &hash, sizeof(bytes));
-		jsl_hex(bytes, sizeof(bytes), x->request_id + at);
-	}
+	jsl_exchange_new_id(x->gateway, sizeof(id), id);
+	jsl_hex(id, sizeof(id), x->request_id);
 	jsl_http_set(x->req, "JSL-Request-Id", x->request_id);
 }
 
