@@ -37,11 +37,13 @@ void jsl_response_set_number(struct jsl_response *resp, const char *name, uint64
 bool jsl_response_timing(const struct jsl_outcome *o,
 			 char ret_text[JSL_RESPONSE_TIMING_MAX])
 {
+	if (!jsl_outcome_has_times(o))
+		return false;
 	snprintf(ret_text, JSL_RESPONSE_TIMING_MAX,
 		 "queue;dur=%.3f, compile;dur=%.3f, run;dur=%.3f",
 		 (double)o->execution.queued_us / 1000,
 		 (double)o->result.compile_us / 1000, (double)o->result.run_us / 1000);
-	return jsl_outcome_has_times(o);
+	return true;
 }
 
 struct jsl_response *jsl_response_new(const struct jsl_outcome *o, int code,

@@ -144,9 +144,10 @@ static void note_wait(struct jsl_exchange *x)
 	struct job_query *query = query_of(x);
 	char text[24];
 
+	if (query->wait_s == 0)
+		return;
 	snprintf(text, sizeof(text), "wait=%u", query->wait_s);
-	if (query->wait_s > 0)
-		jsl_http_set(x->req, "Preference-Applied", text);
+	jsl_http_set(x->req, "Preference-Applied", text);
 }
 
 static void answer_job(struct jsl_exchange *x, int status, const Store__JobView *view)
