@@ -11,6 +11,9 @@ size_t jsl_order_rank(const struct jsl_order *o, uint64_t key)
 {
 	size_t low = 0, high = o->n;
 
+	/* Most keys are counters or times, so a new key is usually the highest. */
+	if (o->n > 0 && jsl_order_key(o, o->n - 1) < key)
+		return o->n;
 	while (low < high) {
 		size_t middle = low + (high - low) / 2;
 
