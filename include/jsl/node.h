@@ -280,6 +280,12 @@ struct jsl_node_opts {
 	 */
 	void (*on_request_cancelled)(void *arg, uint64_t id);
 	void *request_arg; /**< For those two; borrowed, must outlive the node. */
+	/**
+	 * Not 0: this worker offers none of its slots, so it gets no jobs. Unlike a node
+	 * whose slots are 0, it is still a worker to a service. A peer with this option
+	 * starts no JVMs.
+	 */
+	size_t no_slots;
 };
 
 /** Default options. Set base, cluster and id, and addr or peers as well. */

@@ -64,7 +64,7 @@ static int new_cores(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
 		r = jsl_queue_submitter_new(&c->submitter, &submitter);
 	if (r == 0)
 		r = jsl_queue_leader_new(&c->queue_leader, &leader);
-	if (r < 0 || c->slots == 0)
+	if (r < 0 || opts->slots == 0)
 		return r;
 	c->worker_opts = opts->worker;
 	c->worker_opts.seed = opts->seed + 1;
@@ -103,7 +103,7 @@ static void take_voters(struct jsl_cluster *c, const struct jsl_cluster_opts *op
 static void take_meta(struct jsl_cluster *c, const struct jsl_cluster_opts *opts)
 {
 	c->meta.voter = c->voter;
-	c->meta.slots = opts->slots;
+	c->meta.slots = c->slots;
 	c->meta.features = opts->features;
 	c->meta.takes_requests = opts->takes_requests;
 	c->meta.app_len = (uint16_t)opts->app_meta_len;
@@ -153,7 +153,7 @@ int jsl_cluster_new(struct jsl_cluster **ret_c, const struct jsl_cluster_opts *o
 	c->addr = opts->addr;
 	c->service = opts->service;
 	c->approval.needed = opts->service && opts->approves_changes;
-	c->slots = c->slots_now = opts->slots;
+	c->slots = c->slots_now = opts->no_slots ? 0 : opts->slots;
 	c->trust = opts->trust_refused;
 	take_times(c, opts);
 	c->next_link = JSL_CLUSTER_LINK_LOCAL + 1;

@@ -208,6 +208,7 @@ struct jsl_cluster_opts {
 	const void *app_meta; /* copied */
 	size_t app_meta_len;
 	uint32_t slots; /* 0: not a worker */
+	bool no_slots;	/* a worker that offers none of them */
 	uint64_t features;
 	bool takes_requests;
 	uint64_t drain_us;

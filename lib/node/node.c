@@ -81,6 +81,7 @@ static void fill_identity(struct jsl_cluster_opts *c, const struct jsl_node_opts
 static void fill_roles(struct jsl_cluster_opts *c, const struct jsl_node_opts *opts)
 {
 	c->slots = opts->slots;
+	c->no_slots = opts->no_slots != 0;
 	c->features = opts->features;
 	c->takes_requests = opts->on_request != NULL;
 	c->service = opts->on_service != NULL;

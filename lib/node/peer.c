@@ -26,6 +26,7 @@ struct jsl_peer {
 	struct jsl_node *node;
 	struct jsl_runner *runner;
 	struct jsl_map running;
+	bool no_slots;
 	bool wanted, kept_warm;	       /* each of them keeps the runner warm */
 	struct jsl_peer_output output; /* the last answer of jsl_peer_output() */
 	void (*on_output)(void *arg, struct jsl_queue_id job);
@@ -187,7 +188,7 @@ static void wanted(void *arg, bool yes)
 
 void jsl_peer_keep_warm(struct jsl_peer *p, bool on)
 {
-	if (p->kept_warm == on)
+	if (p->kept_warm == on || p->no_slots)
 		return;
 	p->kept_warm = on;
 	jsl_runner_warm(p->runner, p->wanted || p->kept_warm);
@@ -284,6 +285,7 @@ int jsl_peer_new(struct jsl_peer **ret_p, const struct jsl_node_opts *node,
 	r = new_runner(p, &runner_opts, &node_opts, errmsg, errmsg_size);
 	if (r < 0)
 		goto fail;
+	p->no_slots = node_opts.no_slots != 0;
 	node_opts.slots = jsl_runner_slots(p->runner);
 	node_opts.app_meta = jsl_runner_jdks(p->runner);
 	node_opts.app_meta_len = strlen(jsl_runner_jdks(p->runner));

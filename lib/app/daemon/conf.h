@@ -37,6 +37,7 @@ struct jsl_conf_node {
 	struct jsl_addr listen; /* port 0: at the address */
 	struct jsl_addr http;
 	bool vote;		      /* peers; false in a gateway */
+	bool worker;		      /* a peer runs jobs and functions */
 	bool open;		      /* allows HTTP without a token beyond loopback */
 	bool change_voters;	      /* a gateway's clients may do so */
 	char *token_file;	      /* NULL: none */

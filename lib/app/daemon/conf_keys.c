@@ -92,6 +92,7 @@ static const struct jsl_conf__key peer_keys[] = {
 	ADDR("listen", listen),
 	ADDR("http", http),
 	BOOL("vote", vote, 1),
+	BOOL("worker", worker, 1),
 	BOOL("open", open, 0),
 	STR("token-file", token_file, PATH_BYTES, NULL),
 	{0},

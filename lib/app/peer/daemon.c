@@ -42,7 +42,8 @@ static void metrics(void *arg, struct evbuffer *out)
 	jsl_metrics_election(out, jsl_node_role(node), jsl_node_leader(node),
 			     jsl_node_ready(node));
 	jsl_metrics_node(out, &node_stats);
-	jsl_metrics_runner(out, &runner_stats);
+	if (p->node.self->worker)
+		jsl_metrics_runner(out, &runner_stats);
 	host_metrics(p->store.host, out);
 	jsl_metrics_store(out, p->store.store, jsl_node_role(node));
 	peer_files_metrics(p->store.files, out);
@@ -103,6 +104,7 @@ static int start(struct peer_daemon *p, const struct join *join)
 	node.n_join = join->n_addrs;
 	node.join_names = join->names;
 	node.new_voters = p->daemon.options->new_voters;
+	node.no_slots = !p->node.self->worker;
 	r = peer_store_init(&p->store, &p->node, &node);
 	if (r != 0)
 		return r;

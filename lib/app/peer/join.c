@@ -135,6 +135,7 @@ static int fill_self(struct jsl_conf_node *self, const char *program,
 	if (r != 0)
 		return r;
 	self->id = o->id;
+	self->worker = true;
 	if (jsl_addr_is_any(&self->addr))
 		return daemon_fail(
 			program,

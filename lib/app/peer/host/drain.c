@@ -11,6 +11,7 @@
 
 #include "app/functions/router/handover.h"
 #include "app/peer/host/host_int.h"
+#include "app/store/model/features.h"
 #include "base/cleanup.h"
 #include "base/log.h"
 
@@ -113,10 +114,12 @@ void host__free_handovers(struct host *h)
 
 /* ---- the phases ---- */
 
+/* A peer with worker = false has no slots either. */
 static bool has_gateway(const struct jsl_node_info *members, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		if (members[i].slots == 0)
+		if (members[i].slots == 0 &&
+		    (members[i].features & JSL_FEATURE_HANDLERS) == 0)
 			return true;
 	return false;
 }
