@@ -9,6 +9,8 @@
 #  - Further options accept a loss, and restore a backup.
 #  - Probes use no proxy.
 #  - An edit of their files replaces the secret and the token. An invalid token changes nothing.
+#  - A gateway takes further settings, and reloads its certificate.
+#  - Pure voters start no JVM. Workers fit their pods, and scale up and down without a failed call.
 #  - A node that dies ends its pod. A second signal does not reach a node.
 . "$(dirname "$0")/needs.sh"
 OWN_HOSTS='127.0.0.1 localhost # of pods.sh'
@@ -66,7 +68,7 @@ in_pod() {
 	JSL_ADDRESS=${at[$1]} JSL_ID=$1 JSL_DATA=$dir/pod-$1 JSL_RUN=$dir/run-$1 \
 		http_proxy=http://$net.7:$JSL_HTTP "${@:2}"
 }
-# pod KIND ID HOST [OPTION...]: starts a pod at the address $net.HOST. KIND is peer or gateway.
+# pod KIND ID HOST [OPTION...]: starts a pod at the address $net.HOST. KIND is its role.
 pod() {
 	at[$2]=$net.$3
 	in_pod "$2" start "pod-$2" "$script" "$1" "${@:4}"
@@ -193,6 +195,82 @@ left=$(read_anew 1)
 secret "$two"
 wait_for "all nodes to accept the second secret alone" reads_anew 1 $((left + 4))
 wait_for "all to follow with the new secret" all_follow
+
+# ---- The settings of a gateway, in a file from Windows.
+certify() {
+	openssl req -x509 -newkey ed25519 -nodes -subj /CN=jsl -addext "subjectAltName=IP:$net.10" \
+		-keyout "$dir/tls.key" -out "$dir/tls.crt" 2>/dev/null
+}
+certify
+printf '\357\273\277tls-cert = "%s"  tls-key="%s"\r\npage = no # tls-cert = x' "$dir"/tls.{crt,key} \
+	>"$dir/gateway.conf"
+JSL_GATEWAY_CONFIG=$dir/gateway.conf pod gateway 1001 10
+wait_for "the probe of a gateway with TLS" probe 1001 /readyz
+if probe 1001 /; then fail "the gateway ignores page = no"; fi
+certify
+wait_for "the new certificate" ask -o /dev/null --cacert "$dir/tls.crt" "https://$net.10:$JSL_HTTP/healthz"
+node_kill pod-1001 TERM
+
+# ---- A rollout turns the peers into pure voters.
+client() { jsl-client -g "$url" --token-file "$secrets/token" "$@"; }
+has() { ask "$url$1" | jq -e "$2" >/dev/null; }
+lacks_worker() { [[ $(client health) == *no_worker* ]]; }
+for i in 3 2 1; do
+	node_kill pod-$i TERM
+	pod voter $i "${at[$i]##*.}"
+	wait_for "the pure voter $i to be ready" ready $i
+done
+wait_for "the problem no_worker" lacks_worker
+store without-workers
+job=$(ask "$url/jobs" --data-binary 'class A { public static void main(String[] a) {} }' | jq -r .id)
+
+# ---- Workers
+# worker HOST CPUS MEMORY_MB CONFIG SLOTS: starts a worker, which must have this number of slots.
+worker() {
+	printf '%b' "$4" >"$dir/worker-$1.conf"
+	JSL_CPUS=$2 JSL_MEMORY_MB=$3 JSL_CONFIG=$dir/worker-$1.conf pod worker "$1" "$1"
+	wait_for "worker $1 to be ready" in_pod "$1" "$script" ready worker 2>/dev/null
+	wait_for "$5 slots at worker $1" has /about "any(.nodes[]; .id == $1 and .slots == $5)"
+}
+# has_sandbox ID: the node has a child other than the writer of its journal.
+has_sandbox() {
+	local node
+	node=$(node_of "${pids[pod-$1]}")
+	xargs -d ' ' -I PID cat /proc/PID/comm <"/proc/$node/task/$node/children" |
+		grep -vx jsl-writer >/dev/null
+}
+call_until_done() {
+	until [ -e "$dir/done" ]; do
+		ask "$url/fn/hello/" || return
+		sleep 0.05
+	done
+}
+worker 21 1 8192 '# runner { slots = 9 }' 1
+wait_for "the job that has waited for a worker" has "/jobs/$job" '.status == "ok"'
+cat >"$dir/Hello.java" <<'JAVA'
+public class Hello implements com.sun.net.httpserver.HttpHandler {
+	public void handle(com.sun.net.httpserver.HttpExchange x) throws java.io.IOException {
+		x.sendResponseHeaders(204, -1);
+		x.close();
+	}
+}
+JAVA
+client deploy hello "$dir/Hello.java" --min-instances 3
+start caller call_until_done
+worker 22 8 5000 'log { keep = 1 } runner # ours\r\n{ memory-mb = 256 }' 3
+worker 23 8 8192 'runner {slots=1}' 1
+node_kill pod-21 TERM
+node_kill pod-22 TERM
+wait_for "one worker to remain" has /about '.queue.slots == 1'
+wait_for "a healthy cluster after scaling down" has /health \
+	'all(.problems[]; .code == "timing_stretched") and .warnings == []'
+: >"$dir/done"
+wait "${pids[caller]}" || fail "a call failed while the workers were scaled"
+unset "pids[caller]"
+for i in 1 2 3; do
+	if has_sandbox $i; then fail "voter $i has started a JVM"; fi
+done
+wait_for "a sandbox of the last worker" has_sandbox 23
 
 kill -KILL "$(node_of "${pids[pod-1]}")"
 code=0

@@ -31,7 +31,7 @@ foreign="$foreign|bin/bootstrap.jar:bin/tomcat-juli.jar"
 # shellcheck disable=SC2046
 find $(echo "$tops" | tr '|' ' ') ./*.* | sed 's|^|/|; s|$|:|' >"$tmp/tree"
 for page in README $pages doc/*/*.dot doc/*.dox man/jsl[-.]*.[158] man/libjsl.3 debian/*README* \
-	deploy/*.* deploy/Containerfile deploy/*/*; do
+	deploy/*.* deploy/Containerfile deploy/*/*.* deploy/*/*/*; do
 	sed -e '/#include/d' -e 's/\\n/ /g' "$page" | grep -oE '[A-Za-z0-9_./*$:-]+' |
 		sed -E 's|^(\.\.?/)+||; s/[.:]+$//' | grep -vxE "$foreign" | sort -u >"$tmp/words"
 	grep -E "^($tops)/" "$tmp/words" | while read -r path; do
