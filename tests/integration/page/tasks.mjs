@@ -265,6 +265,25 @@ await test("the results have all pages, and their CSV is that of jsl-client", as
 	assert.equal(await downloaded(page, "Download CSV"), await client("results", "many", "--csv"));
 });
 
+await test("an administrator moves the deadline of a key's task that has stored files", async () => {
+	const secret = await newKey("lecturer");
+	const headers = { "Authorization": `Bearer ${secret}`, "Content-Type": "application/octet-stream" };
+	assert((await fetch(`${LOCKED_URL}/files`, { method: "POST", headers, body: LARGE })).ok);
+	const cases = [{ stdin_file: sha256(LARGE) }];
+	await call(secret, "PUT", "functions/filed", { private: true, cases, statement: "Add them." });
+	const page = await open(`${OPEN_URL}/#tasks/filed`, { device: { timezoneId: "UTC" } });
+	await choose(page, "Change");
+	await sees(page, "#tasks-locked", "Only the API key lecturer");
+	assert.deepEqual(await buttons(page), ["Remove deadline", "Add starter files…", "Save", "Cancel"]);
+	await audit(page);
+	await page.fill("#tasks-deadline", "2099-06-15T12:00");
+	await save(page, /Version 1 .* due .*2099.* owned by lecturer/);
+	const { deadline, statement, request } = await api("GET", "functions/filed");
+	assert.equal(Date.parse(deadline), Date.parse("2099-06-15T12:00Z"));
+	assert.deepEqual([statement, request.cases], ["Add them.", cases]);
+	await api("DELETE", "functions/filed");
+});
+
 await test("an administrator chooses the owner of a key's task, and transfers it", async () => {
 	const ownerOf = async () => (await api("GET", "functions/squatted")).key;
 	await call(await newKey("squatter"), "PUT", "functions/squatted", { private: true, cases: [{}] });

@@ -4,13 +4,13 @@ import { json } from "../api.js";
 import { confirmLoss } from "../dialog.js";
 import { $, fillText } from "../dom.js";
 import { visible } from "../format.js";
-import { listFunctions, pathOf, putFunction } from "../functions/routes.js";
+import { listFunctions, patchFunction, pathOf, putFunction } from "../functions/routes.js";
 import { mayDeploy, onAbout, owns, signedIn, userId } from "../session.js";
 import { getCases, setCases } from "./cases.js";
 import { readHandout, setHandout } from "./handout.js";
 import { judge, setJudge, withJudge } from "./judge.js";
 import { limitControls } from "./limits.js";
-import { mayChange } from "./requests.js";
+import { mayChangeTests } from "./requests.js";
 import { uploadLargeData } from "./upload.js";
 
 const WITH_CONTROL = /^(cases|compare|tolerance|ignore_case|checker|junit|limits)$/;
@@ -23,6 +23,7 @@ let about;
 /** @type {Task | null} the version that the form began with; null for a new task */
 let stored = null;
 let limits = limitControls({});
+let isHandoutOnly = false; // The user may not change the tests.
 let isChanged = false;
 let author = null; // the user who has made the changes
 let saving = new AbortController();
@@ -48,15 +49,24 @@ function keptFields(request) {
 	return kept.length ? `These fields of the task stay as they are: ${kept.join(", ")}.` : "";
 }
 
+function showEditableParts() {
+	const reason = `Only the API key ${stored?.key} can change the tests, because they use its stored files.`;
+	$("tasks-form").classList.toggle("handout-only", isHandoutOnly);
+	fillText($("tasks-locked"), isHandoutOnly ? reason : "");
+}
+
 /** @param {Task | null} task */
 function fillForm(task) {
-	const request = task?.request ?? {};
 	saving.abort();
 	stored = task;
+	isHandoutOnly = task !== null && !mayChangeTests(task);
+	// A hidden control with an invalid value would block the form, so these get their defaults.
+	const request = isHandoutOnly ? {} : (task?.request ?? {});
 	isChanged = false;
 	$("tasks-form-title").textContent = task ? `Change ${task.name}` : "New task";
 	$("tasks-name").value = task?.name ?? "";
 	$("tasks-name").disabled = $("tasks-name-field").hidden = task !== null;
+	showEditableParts();
 	setHandout(task);
 	setJudge(request);
 	setCases(request.cases ?? (task ? [] : null));
@@ -71,8 +81,6 @@ async function fetchForChange(name) {
 	const task = await json(pathOf(name));
 	if (!task.task) throw Error(`${name} is a function, not a task. See the Functions view.`);
 	if (!owns(task)) throw Error(`Only the owner of ${name} may change it.`);
-	if (!mayChange(task))
-		throw Error(`${name} has stored files. Change it with the key ${task.key}.`);
 	return task;
 }
 
@@ -144,14 +152,27 @@ async function readForm() {
 	};
 }
 
-/** @param {AbortSignal} signal */
-async function save(signal) {
-	const name = $("tasks-name").value;
+/** Returns false if the user keeps the stored version. */
+async function saveAll(name, signal) {
 	const request = await readForm();
-	if (!(await mayStore(name))) return;
+	if (!(await mayStore(name))) return false;
 	request.cases &&= await uploadLargeData(request.cases, about.body_bytes, signal, showProgress);
 	showProgress("Saving…");
 	await putFunction(name, request, signal);
+	return true;
+}
+
+async function saveHandout(name, signal) {
+	const fields = readHandout();
+	showProgress("Saving…");
+	if (Object.keys(fields).length) await patchFunction(name, fields, signal);
+}
+
+/** @param {AbortSignal} signal */
+async function save(signal) {
+	const name = $("tasks-name").value;
+	if (isHandoutOnly) await saveHandout(name, signal);
+	else if (!(await saveAll(name, signal))) return;
 	isChanged = false;
 	if (!$("tasks-editor").hidden) location.hash = `tasks/${name}`;
 }

@@ -48,6 +48,6 @@ function namesFiles({ archive, jars = [], cases = [], ...run }) {
  * Only a key can name its stored files, so an administrator cannot store a request with them.
  * @param {StoredFunction} task
  */
-export function mayChange({ request, key }) {
+export function mayChangeTests({ request, key }) {
 	return request !== undefined && !(isAdmin() && key !== null && namesFiles(request));
 }

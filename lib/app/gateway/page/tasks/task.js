@@ -10,7 +10,7 @@ import { poll } from "../poll.js";
 import { isAdmin, keyName, mayDeploy, owns } from "../session.js";
 import { copy } from "../transfer.js";
 import { showRegrade, startRegrade } from "./regrade.js";
-import { fetchResults, fetchTasks, lossOfResults, mayChange } from "./requests.js";
+import { fetchResults, fetchTasks, lossOfResults } from "./requests.js";
 import { showResults } from "./results.js";
 
 const HINT_OPEN = "Each student needs a key of their own, which an administrator creates.";
@@ -79,7 +79,6 @@ function show(answer) {
 	fillText($("tasks-facts"), facts(task));
 	fillText($("tasks-hint"), owns(task) ? hint : "");
 	fillText($("tasks-access"), isClosed ? "Reopen" : "Close task");
-	$("tasks-change").hidden = !mayChange(task);
 	$("tasks-transfer").hidden = !isAdmin();
 	showResults(task, results);
 	showRegrade(task, results);
