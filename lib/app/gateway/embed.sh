@@ -25,13 +25,36 @@ entry() {
 	echo '0}},'
 }
 
-# markup FILE: prints it, with a further file in place of each line <!-- include NAME -->.
+# preload SCRIPT: prints a link for it and for all that it imports statically, except the scripts in
+# $linked. Without these links, a browser needs a round trip for each level of imports.
+preload() {
+	case " $linked " in *" $1 "*) return ;; esac
+	linked="$linked $1"
+	[ "$1" = ui.js ] || echo "<link rel=\"modulepreload\" href=\"ui/$1\" />"
+	[ "$1" != fields.js ] || return 0
+	imports=$(sed -En 's/^(import|(import|export|\}).* from) "(.*)";$/\3/p' "$1")
+	for import in $imports; do
+		case $1:$import in
+		ui.js:*) preload "${import#./ui/}" ;;
+		*/*:./*) preload "${1%/*}/${import#./}" ;;
+		*) preload "${import#*/}" ;;
+		esac
+	done
+}
+
+# markup FILE: prints it, with a further file in place of each line <!-- include NAME -->, and with
+# links in place of each line <!-- preload SCRIPT -->.
 markup() {
 	while IFS= read -r line; do
 		case $line in
 		*'<!-- include '*' -->')
 			name=${line#*include }
 			markup "${name% -->}"
+			;;
+		*'<!-- preload '*' -->')
+			name=${line#*preload }
+			linked=
+			preload "${name% -->}"
 			;;
 		*) printf '%s\n' "$line" ;;
 		esac

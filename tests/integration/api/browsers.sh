@@ -66,7 +66,7 @@ for file in "$page"/{*,*/*}.{html,css,js,svg}; do
 	esac
 	ask 200 "$path?query" -H 'If-None-Match: "older"'
 	case $path in
-	/ | /ui.css) ! grep -vxFf "$dir/a" "$file" | grep -v '<!-- include ' || fail "$path lacks parts of $file" ;;
+	/ | /ui.css) ! grep -vxFf "$dir/a" "$file" | grep -Ev '<!-- (include|preload) ' || fail "$path lacks parts of $file" ;;
 	*) cmp "$file" "$dir/a" || fail "$path differs from $file" ;;
 	esac
 	has Content-Type "${types[${file##*.}]}"

@@ -25,6 +25,17 @@ for (const width of WIDTHS) {
 	});
 }
 
+await test("a view preloads all of its scripts, and no other view", async () => {
+	for (const view of ["run", "functions"]) {
+		const page = await open(`${OPEN_URL}/#${view}`);
+		await page.waitForFunction(() => performance.getEntriesByName("usable").length);
+		const files = await page.evaluate(() => performance.getEntriesByType("resource").map(file => file.name));
+		const links = await page.locator("link[rel=modulepreload]").evaluateAll(all => all.map(link => link.href));
+		assert.deepEqual(files.filter(url => url.endsWith(".js") && !links.includes(url)), [`${OPEN_URL}/ui.js`]);
+		assert.deepEqual(files.filter(url => url.endsWith("/view.js")), [`${OPEN_URL}/ui/${view}/view.js`]);
+	}
+});
+
 await test("a run goes on when a revoked key is replaced", async () => {
 	const page = await open(LOCKED_URL, { expected: /status of 40[13]/ });
 	await sees(page, "#ask");

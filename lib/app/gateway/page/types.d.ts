@@ -5,6 +5,7 @@
 interface Controls {
 	ask: HTMLDialogElement;
 	key: HTMLInputElement;
+	[id: `preload-${string}`]: HTMLTemplateElement;
 }
 
 type ById = <Id extends string>(id: Id) => Id extends keyof Controls ? Controls[Id] : HTMLElement;

@@ -2,7 +2,7 @@
 // Selects the view by the address, and the theme. The gateway serves the other modules below ui/.
 //
 // A view is a folder with view.html, view.css and view.js. Its script is loaded at its first use,
-// and exports open(address).
+// and exports open(address). Its template in index.html has links that preload all its imports.
 import "./ui/cluster/banner.js";
 import { $, fillText, notice } from "./ui/dom.js";
 import { isAdmin, keyName, mayDeploy, onAbout, startSession } from "./ui/session.js";
@@ -56,6 +56,7 @@ async function route() {
 	const view = links.has(address.name) ? address.name : "run";
 	notice("");
 	showOnly(view);
+	document.head.append($(`preload-${view}`).content); // This empties the template.
 	const module = await import(`./ui/${view}/view.js`).catch(() => null);
 	if (location.hash !== hash) return;
 	if (module) module.open(address);
