@@ -83,10 +83,13 @@ bench-slow bench-streams bench-wake bench-watch:
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	$(python_env) python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
 
+bench-console: all
+	@$(test_env) $(srcdir)/tests/integration/page/startup.sh $(BENCH_ARGS)
+
 clean-local: clean-bench
 clean-bench:
 	rm -rf %D%/go-cache %D%/memberlist
 
 .PHONY: bench bench-append bench-dispatch bench-failover bench-files bench-functions \
 	bench-grading bench-http bench-idle bench-java bench-jobs bench-junit bench-members \
-	bench-services bench-slow bench-streams bench-wake bench-watch clean-bench
+	bench-services bench-slow bench-streams bench-wake bench-watch bench-console clean-bench

@@ -14,6 +14,7 @@ tests/integration/cluster.sh
 tests/integration/needs.sh
 tests/integration/outside/postgres.sh
 tests/integration/page/screenshots.sh
+tests/integration/page/startup.sh
 tests/lib/link.sh
 tests/lib/run.sh
 tests/sim/mutants.sh

@@ -174,15 +174,3 @@ export async function enterKey(page, question, key) {
 	await page.keyboard.press("Enter");
 	await sees(page, "#state", "slots free");
 }
-
-/** The bytes and files that the page has loaded, and the time until it could be used. */
-export const cost = page => page.evaluate(() => {
-	const files = new Map(performance.getEntries()
-		.filter(entry => entry.decodedBodySize && entry.initiatorType !== "fetch")
-		.map(entry => [entry.name, entry.decodedBodySize]));
-	return {
-		files: files.size,
-		bytes: [...files.values()].reduce((sum, bytes) => sum + bytes),
-		ms: Math.round(performance.getEntriesByName("usable")[0].startTime),
-	};
-});

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Saves every view, light and dark, wide and narrow. Prints the page's size and time to start.
+// Saves every view, light and dark, wide and narrow.
 import {
-	LOCKED_URL, OPEN_URL, VIEWS, WIDTHS, addTests, api, browser, cost, open, press, program, run, sees, setSource,
+	LOCKED_URL, OPEN_URL, VIEWS, WIDTHS, addTests, api, browser, open, press, program, run, sees, setSource,
 	source, visit,
 } from "./driver.mjs";
 
@@ -117,15 +117,5 @@ for (const width of WIDTHS) {
 	await page.context().close();
 }
 
-const starts = [];
-for (let i = 0; i < 5; i++) {
-	const page = await open();
-	await page.waitForFunction(() => performance.getEntriesByName("usable").length);
-	starts.push(await cost(page));
-	await page.context().close();
-}
-const times = starts.map(start => start.ms).sort((a, b) => a - b);
 console.log(`The screenshots are in ${folder}.`);
-console.log(`The page has ${starts[0].bytes} bytes in ${starts[0].files} files.`);
-console.log(`With an empty cache it can be used after ${times[2]} ms (median of ${times.join(", ")}).`);
 await browser.close();
