@@ -15,6 +15,7 @@ integration_tests =
 EXTRA_DIST += tests/lib/npm.sh tests/lib/skip.h tests/timers.txt
 fake_clock = tests/lib/fake_clock.c tests/lib/fake_clock.h
 fake_agent = tests/lib/fake_agent.c tests/lib/fake_agent.h
+include $(srcdir)/tests/kubernetes/Makefile.inc
 include $(srcdir)/tests/lib/fixture/Makefile.inc
 
 if ENABLE_TESTS

@@ -15,6 +15,9 @@ tests/integration/needs.sh
 tests/integration/outside/postgres.sh
 tests/integration/page/screenshots.sh
 tests/integration/page/startup.sh
+tests/kubernetes/images.sh
+tests/kubernetes/init.sh
+tests/kubernetes/real_pods.py
 tests/lib/link.sh
 tests/lib/run.sh
 tests/sim/mutants.sh
