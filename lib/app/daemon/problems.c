@@ -290,7 +290,7 @@ static void check_workers(struct listing *l)
 		any |= node->slots > 0;
 	}
 	say(l, any ? "No worker can start JVMs, so no program runs. Repair one of them."
-		   : "No worker is up, so no program runs. Start a worker.");
+		   : "No worker is up, so no program runs. Start a peer.");
 	report(l, JSL_PROBLEM_NO_WORKER, 0);
 }
 
