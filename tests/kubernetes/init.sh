@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# Boots the virtual machine of machine.py as a Kubernetes node. All output goes to the
-# console. The kubelet changes the settings of its kernel, so this script refuses other machines.
+# Boots the virtual machine of machine.py as a Kubernetes node. All output goes to the console.
+# The kubelet changes the settings of its kernel, so this script refuses to run on other machines.
 set -eu
 export PATH=/usr/local/bin:/usr/sbin:/usr/bin
 

@@ -13,12 +13,7 @@ configMapGenerator:
   # The heap limit exceeds a worker's memory on purpose, so that a job can exhaust its pod.
   - name: jsl
     behavior: merge
-    literals:
-      - |
-        rest.conf=
-        election { heartbeat-ms = 1000  lease-ms = 10000  prepare-ms = 4000 }
-        gossip { probe-interval-ms = 6000  probe-timeout-ms = 4000 }
-        runner { wall-ms = 600000  cpu-ms = 600000  compile-wall-ms = 600000  memory-mb = 2048 }
+    literals: ["rest.conf=runner { memory-mb = 2048 }"]
 patches:
   - target: {kind: StatefulSet}
     patch: |
