@@ -337,11 +337,14 @@ static void pin_and_store(struct jsl_store *s, struct jsl_store_waiter *w,
  * the same statement and starter files. */
 static void inherit_settings(Store__Request *r, const Store__Settings *of_base)
 {
+	Store__Settings of_copy = STORE__SETTINGS__INIT;
+
 	if (!r->has_access && of_base->access == STORE__ACCESS__ACCESS_OWNER)
 		JSL_STORE_SET(r, access, of_base->access);
 	if (!r->has_is_private && (of_base->is_private || of_base->n_env > 0))
 		JSL_STORE_SET(r, is_private, true);
-	if (!jsl_assignment_is_with(r, &(Store__Settings){.is_private = r->is_private}))
+	of_copy.is_private = r->is_private;
+	if (!jsl_assignment_is_with(r, &of_copy))
 		return;
 	if (!r->has_statement && of_base->has_statement)
 		JSL_STORE_SET(r, statement, of_base->statement);
