@@ -39,6 +39,7 @@ INTENDED = [
     Intended("functions and API keys have domains", "", r',"domains":\[\]| domains'),
     Intended("the usage of an API key has its files", "", r',"files":\d+,"file_bytes":\d+'),
     Intended("tasks have further settings", r"PUT /functions/", r" statement starter deadline"),
+    Intended("a job has the field try", r"POST /jobs|PUT /functions/", r"(?<= checker stop) try"),
     Intended("a function has the field owner", r"PUT /functions/", r"(?<= schedule) owner"),
     Intended("functions have the fields of releases", r"PUT /functions/",
              r" health_path| shutdown_ms| force"),
