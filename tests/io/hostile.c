@@ -55,8 +55,11 @@ static void count_left(struct left *l)
  */
 static void own_mounts(void)
 {
-	if (unshare(CLONE_NEWNS) == 0)
-		ck_assert_int_eq(mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
+	if (unshare(CLONE_NEWNS) != 0)
+		return;
+	ck_assert_int_eq(mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
+	/* A network namespace that another test deletes would vanish here, too. */
+	(void)umount2("/run/netns", MNT_DETACH);
 }
 
 void seen_copy(char *to, size_t size, const void *from, size_t len)
