@@ -11,8 +11,8 @@
 
 #define SECOND UINT64_C(1000000)
 
-static struct jsl_box_gauges gauges = {.ends = 1};
-static struct box_instance instance = {.gauges = &gauges, .cpu_limit_us = SECOND};
+static struct jsl_box_gauges gauges;
+static struct box_instance instance;
 static struct box_look now;
 
 void box_die(const char *layer, int err)
@@ -33,6 +33,13 @@ uint64_t box_private_bytes(const struct box_opts *o, pid_t java)
 	return 0;
 }
 
+static void new_instance(void)
+{
+	gauges = (struct jsl_box_gauges){.ends = 1};
+	instance = (struct box_instance){.gauges = &gauges, .cpu_limit_us = SECOND};
+	now = (struct box_look){0};
+}
+
 /** Use @cpu_ms in each of @seconds. Returns the first limit that is reached. */
 static enum jsl_box_hit compute(int seconds, uint64_t cpu_ms)
 {
@@ -50,6 +57,7 @@ static enum jsl_box_hit compute(int seconds, uint64_t cpu_ms)
 
 START_TEST(an_idle_instance_gets_its_cpu_time_each_minute)
 {
+	new_instance();
 	ck_assert_int_eq(compute(86400, 16), JSL_BOX_HIT_NONE);
 	ck_assert_int_eq(compute(120, 18), JSL_BOX_HIT_CPU);
 }
@@ -57,6 +65,7 @@ END_TEST
 
 START_TEST(a_long_call_gets_its_cpu_time_only_once)
 {
+	new_instance();
 	jsl_box_gauge_set(&gauges.calls, 1);
 	ck_assert_int_eq(compute(120, 16), JSL_BOX_HIT_CPU);
 }
@@ -64,6 +73,7 @@ END_TEST
 
 START_TEST(a_long_freeze_takes_no_cpu_time_from_the_next_call)
 {
+	new_instance();
 	ck_assert_int_eq(compute(1, 0), JSL_BOX_HIT_NONE);
 	instance.frozen_look_ms = BOX_WATCH_MS;
 	ck_assert_int_eq(compute(86400, 1), JSL_BOX_HIT_NONE); /* jsl-box's own time */
@@ -76,6 +86,7 @@ END_TEST
 
 START_TEST(w24_a_wake_renews_the_cpu_time_once)
 {
+	new_instance();
 	ck_assert_int_eq(compute(10, 100), JSL_BOX_HIT_NONE);
 	instance.has_woken = true;
 	ck_assert_int_eq(compute(10, 100), JSL_BOX_HIT_NONE);
