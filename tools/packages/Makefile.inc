@@ -17,10 +17,15 @@ debian_files = \
 	debian/jsl-gateway.install \
 	debian/jsl-peer.default \
 	debian/jsl-peer.install \
+	debian/jsl-peer.lintian-overrides \
+	debian/jsl-peer.postinst \
 	debian/libjsl-dev.docs \
 	debian/libjsl-dev.examples \
 	debian/libjsl-dev.install \
 	debian/libjsl-runner.install \
+	debian/libjsl-runner.lintian-overrides \
+	debian/libjsl-runner.postrm \
+	debian/libjsl-runner.preinst \
 	debian/libjsl0.install \
 	debian/libjsl0.symbols \
 	debian/not-installed \
@@ -45,11 +50,11 @@ deb: distdir
 # It needs root and some minutes, and is not a part of make check.
 check-deb:
 	. $(abs_top_srcdir)/tests/lib/build.sh && \
-		install_extra debootstrap git iproute2 pkg-config
+		install_extra debootstrap git iproute2 pkg-config procps
 	$(in_release) $(srcdir)/tools/release/previous.sh --deb
 	$(srcdir)/%D%/clean_tree.sh $(CLEAN_TREE_ARGS) deb previous-deb
 .PHONY: deb check-deb
 tree_tests += %D%/install_extra.sh %D%/setup_settings.sh
 EXTRA_DIST += %D%/clean_tree.sh %D%/enter.sh %D%/in_tree.sh %D%/install_extra.sh \
 	%D%/boot.sh %D%/production.sh %D%/production_page.sh %D%/setup_settings.sh \
-	%D%/upgraded.sh
+	%D%/rolling.sh %D%/rolling_client.sh %D%/upgraded.sh

@@ -8,6 +8,7 @@
 #  - With user namespaces the tests in debian/tests pass: examples link, a cluster runs.
 #  - Booted with systemd, the services run.
 #  - The packages of the previous version, in the directory OLD, upgrade to these (upgraded.sh).
+#  - So does a cluster of three machines under load (rolling.sh).
 #  - The commands of doc/operations/production.md work (production.sh).
 #
 # After a purge nothing is left of the packages. The script needs root and the network. --tree keeps
@@ -142,6 +143,8 @@ say "The services"
 booted services
 say "An upgrade from the previous version"
 booted upgrade
+say "A rolling upgrade of three machines"
+"$here/rolling.sh" "$tree"
 say "One production machine"
 "$here/production.sh" "$tree" "$tree/root/jsl/debs"
 say "The packages pass on $suite"
