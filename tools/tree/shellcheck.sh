@@ -9,7 +9,7 @@ command -v shellcheck >"$tmp/which" || skip "no shellcheck"
 		[ -f "$file" ] && echo "$file"
 	done
 	files '*.sh' '*.bash'
-	for file in debian/*.postinst debian/*.postrm debian/*.prerm debian/tests/*; do
+	for file in debian/*.preinst debian/*.prerm debian/*.postinst debian/*.postrm debian/tests/*; do
 		[ "$file" = debian/tests/control ] || [ ! -f "$file" ] || echo "$file"
 	done
 } >"$tmp/files"
