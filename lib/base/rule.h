@@ -370,6 +370,7 @@ enum jsl_rule {
 	JSL_RULE_W2_SEARCH,        /* a gateway looks for a ready instance */
 	JSL_RULE_W2_LAGGING,       /* a committed candidate counts as ready */
 	JSL_RULE_W2_READY_ONLY,    /* a worker that is no longer ready refuses */
+	JSL_RULE_W2_TRY_READY,     /* an estimate alone binds no call to a start */
 	JSL_RULE_W2_PREPARE,       /* a further worker starts without a call */
 	JSL_RULE_W2_SPARE,         /* a ready worker without a part gets calls */
 	JSL_RULE_W2_HEALTHY,       /* a healthy worker is preferred */

@@ -458,6 +458,7 @@ W2_ROOM|functions|1|calls go where there is room
 W2_SEARCH|functions|30|a gateway looks for a ready instance
 W2_LAGGING|pool|0|a committed candidate counts as ready
 W2_READY_ONLY|functions|30|a worker that is not ready refuses
+W2_TRY_READY|router_sleep|0|an estimate alone binds no call to a start
 W2_PREPARE|functions|1|a worker starts without a call
 W2_SPARE|functions|1|a ready worker needs no part
 W2_HEALTHY|functions|1|a healthy worker is preferred

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * W26: where the router sends the calls of a version that hibernates. The workers are
- * models with at most one instance, and the tests name them by their rank in the order
- * of W2.
+ * W2, W26: where the router sends the calls of a version that hibernates or starts
+ * slowly. The workers are models with at most one instance, and the tests name them by
+ * their rank in the order of W2.
  */
 
 #include <stdlib.h>
@@ -112,7 +112,7 @@ static void reply_to_probe(const struct jsl_router_action *a)
 	w.probes++;
 	if (state == SILENT)
 		return;
-	if (a->probe.wanted > 0)
+	if (a->probe.wanted > 0 && state != STARTING)
 		run_instance(rank_of(a->worker));
 	answer = answer_of(rank_of(a->worker), 0);
 	jsl_router_probed(w.router, w.now_us, a->worker, w.version.number,
@@ -399,7 +399,54 @@ START_TEST(without_hibernation_the_part_returns_to_the_order)
 }
 END_TEST
 
-SUITE_MAIN("router_sleep", a_new_gateway_finds_the_sleeper_and_stays_there,
+/* The only ready instance has taken a minute for a call, and now runs @running. */
+static void begin_with_slow_instance(struct jsl_router_call *running)
+{
+	struct jsl_message_answer slow;
+
+	begin(1);
+	w.version.hibernate = false;
+	w.states[0] = STARTING;
+	w.states[1] = RUNNING;
+	begin_call(running);
+	slow = answer_of(1, 0);
+	slow.result.run_us = 60 * SECOND_US;
+	ck_assert(jsl_router_answered(w.router, w.now_us, running, &slow));
+	begin_call(running);
+}
+
+/* The time until a call goes to a start, if the ready worker refuses it every @gap_ms. */
+static uint32_t ms_until_start(uint32_t wait_ms, uint32_t gap_ms)
+{
+	struct jsl_router_call running, c = {.wait_ms = wait_ms};
+	struct jsl_message_answer busy;
+	uint32_t ms = 0;
+
+	begin_with_slow_instance(&running);
+	busy = answer_of(1, JSL_REFUSAL_BUSY);
+	busy.room = 0;
+	ck_assert_int_eq(jsl_router_call(w.router, w.now_us, &w.version, &c), 0);
+	for (take_actions(); rank_of(c.worker) == 1; take_actions()) {
+		ms += gap_ms;
+		w.now_us += gap_ms * UINT64_C(1000);
+		ck_assert(!jsl_router_answered(w.router, w.now_us, &c, &busy));
+	}
+	jsl_router_cancel(w.router, &c);
+	jsl_router_cancel(w.router, &running);
+	end(0, 0);
+	return ms;
+}
+
+START_TEST(w2_an_estimate_alone_binds_no_call_to_a_start)
+{
+	ck_assert_uint_eq(ms_until_start(60000, 500), STARTUP_S * 1000 - 500);
+	ck_assert_uint_eq(ms_until_start(4000, 500), 1000);
+	ck_assert_uint_eq(ms_until_start(60000, 1), 1); /* the queue is full */
+}
+END_TEST
+
+SUITE_MAIN("router_sleep", w2_an_estimate_alone_binds_no_call_to_a_start,
+	   a_new_gateway_finds_the_sleeper_and_stays_there,
 	   a_running_instance_comes_before_a_sleeper,
 	   a_sleeper_comes_before_a_start_that_has_begun,
 	   the_start_after_a_failed_wake_keeps_the_part, a_burst_waits_for_one_wake,

@@ -61,16 +61,30 @@ static bool search(struct jsl_seating *s, uint64_t now_us, uint64_t since_us)
 	return pending && now_us < since_us + SEARCH_US;
 }
 
-/* True if a call should wait for a start at @best although @ready has instances. */
-static bool prefers_start(const struct jsl_seating *s, const struct jsl_seat *best,
-			  const struct jsl_seat *ready)
+/*
+ * A call that waits for a start cannot come back, and the slow first calls of a JVM
+ * inflate the estimates. So @c first tries the ready seats for about as long as a start
+ * takes, unless it risks a refusal there.
+ */
+static bool has_tried_enough(const struct jsl_router_call *c, uint64_t now_us)
+{
+	uint64_t waited_us = now_us - c->since_us;
+
+	return waited_us + JSL_SEATING_START_US >= c->seating->startup_us ||
+	       waited_us / 1000 >= c->wait_ms / 4 || c->repulses > 0 ||
+	       !JSL_RULE(W2_TRY_READY);
+}
+
+/* True if @c should wait for a start at @best although @ready has instances. */
+static bool prefers_start(const struct jsl_router_call *c, uint64_t now_us,
+			  const struct jsl_seat *best, const struct jsl_seat *ready)
 {
 	if (best->unhealthy)
 		return false;
 	/* Only a call starts an instance on a worker of 0.3. */
 	if (!jsl_roster_takes_probes(best->worker))
 		return best->invited || ready->wait_us > 0;
-	return ready->wait_us >= s->startup_us;
+	return ready->wait_us >= c->seating->startup_us && has_tried_enough(c, now_us);
 }
 
 /*
@@ -88,9 +102,10 @@ static struct jsl_seat *prefer_sleeper(const struct jsl_seating *s, struct jsl_s
 	return sleeper;
 }
 
-struct jsl_choice jsl_readiness_choose(struct jsl_seating *s, uint64_t now_us,
+struct jsl_choice jsl_readiness_choose(const struct jsl_router_call *c, uint64_t now_us,
 				       uint64_t since_us)
 {
+	struct jsl_seating *s = c->seating;
 	struct jsl_seat *best = jsl_seating_best(s, now_us), *ready;
 
 	if (best != NULL && best->healthy > 0)
@@ -105,7 +120,7 @@ struct jsl_choice jsl_readiness_choose(struct jsl_seating *s, uint64_t now_us,
 	if ((ready == NULL || ready->unhealthy || ready->wait_us > 0) &&
 	    JSL_RULE(W2_SEARCH) && search(s, now_us, since_us))
 		return (struct jsl_choice){.searching = true};
-	if (ready == NULL || (best != NULL && prefers_start(s, best, ready)))
+	if (ready == NULL || (best != NULL && prefers_start(c, now_us, best, ready)))
 		return (struct jsl_choice){.seat = best};
 	return (struct jsl_choice){.seat = ready,
 				   .interim = best != NULL && jsl_seat_is_starting(best)};

@@ -20,8 +20,8 @@ struct jsl_choice {
 	bool interim;	       /* a better seat is starting an instance */
 };
 
-/** Choose for a call that has been searching since @since_us. It may change n_seats. */
-struct jsl_choice jsl_readiness_choose(struct jsl_seating *s, uint64_t now_us,
+/** Choose for @c, which has been searching since @since_us. It may change n_seats. */
+struct jsl_choice jsl_readiness_choose(const struct jsl_router_call *c, uint64_t now_us,
 				       uint64_t since_us);
 
 /**

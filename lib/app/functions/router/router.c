@@ -95,7 +95,7 @@ static struct jsl_choice choose(struct jsl_router *r, uint64_t now_us,
 	struct jsl_choice choice;
 
 	r->n_seats -= c->seating->n_seats;
-	choice = jsl_readiness_choose(c->seating, now_us, since_us);
+	choice = jsl_readiness_choose(c, now_us, since_us);
 	r->n_seats += c->seating->n_seats;
 	c->search_us = choice.searching ? since_us : 0;
 	if (choice.seat != NULL)
