@@ -22,11 +22,13 @@ from pathlib import Path
 from typing import Any, Iterator
 
 import maven
-from fixture import (BIN, SOURCE, Client, Cluster, Process, Response, enter_network_namespace,
-                     expect, same, skip, wait_for)
+from fixture import (BIN, SOURCE, WAIT_S, Client, Cluster, Process, Response,
+                     enter_network_namespace, expect, same, skip, wait_for)
 from server_rows import PASSWORD, query
 
 RATE, POST_EVERY, STEP_MAX_S, MARGIN_REQUESTS = 50, 5, 900, 150
+# The three peers share this machine, so a start competes with up to three other JVMs.
+START_MS = WAIT_S * 1000
 SESSIONS = """<dependencies><dependency><groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-session-jdbc</artifactId></dependency>"""
 FORM = "application/x-www-form-urlencoded"
@@ -230,6 +232,7 @@ def kill_the_worker(service: Service) -> None:
 def run(service: Service) -> None:
     service.client("deploy", "notes", service.jar, "--server", "--min-instances", "1",
                    "--health-path", "/actuator/health", "--network", "localhost:5432",
+                   "--start-ms", str(START_MS),
                    *(f"--env={name}={value}" for name, value in ENVIRONMENT.items()))
     service.client("alias", "notes", "prod", "1")
     traffic = Traffic(service.cluster)
@@ -249,7 +252,8 @@ def main() -> None:
         enter_network_namespace()
     except OSError as error:
         skip(f"network namespaces are not available here: {error}")
-    cluster = Cluster(peers=3, settings='runner { } functions { network = {"localhost:5432"} }')
+    functions = f'network = {{"localhost:5432"}} handover-ms = {START_MS}'
+    cluster = Cluster(peers=3, settings=f"runner {{ }} functions {{ {functions} }}")
     cluster.gateway.settings = 'functions-domain = "fn.localhost"'
     with cluster.start():
         service = Service(cluster, jar)
