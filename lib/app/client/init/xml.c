@@ -15,6 +15,10 @@
 #include "app/client/init/xml.h"
 #include "base/cleanup.h"
 
+#if XML_MAJOR_VERSION == 2 && XML_MINOR_VERSION < 9
+#define XML_GetCurrentLineNumber64 XML_GetCurrentLineNumber
+#endif
+
 #define DEPTH_MAX 32   /* deeper elements are ignored */
 #define TEXT_MAX  1024 /* bytes that are kept of an element's text */
 #define TEXT_KEY  "#text"
@@ -81,7 +85,7 @@ json_t *client_xml_parse(const char *file, const char *text)
 	is_valid = XML_Parse(parser, text, (int)strlen(text), XML_TRUE) == XML_STATUS_OK;
 	if (!is_valid)
 		client_complain("%s:%lu: invalid XML: %s", file,
-				(unsigned long)XML_GetCurrentLineNumber(parser),
+				(unsigned long)XML_GetCurrentLineNumber64(parser),
 				XML_ErrorString(XML_GetErrorCode(parser)));
 	XML_ParserFree(parser);
 	return is_valid ? json_incref(document) : NULL;
