@@ -4,9 +4,9 @@
 # as JSON. `java_rows.sh --show` prints the rows.
 . "$(dirname "$0")/rows.sh"
 
-# On a busy machine a lease may run out. So the cache is not emptied when the leader changes.
+# The long lease keeps a busy machine from causing elections, and a warning about them in `status`.
 # Requests can lower the limits of the runner, and never raise them.
-cluster_init 1 'cache { invalidate-on-leader-change = false }
+cluster_init 1 'election { lease-ms = 8000 }
 runner { slots = 1 wall-ms = 20000 cpu-ms = 1000 }'
 peer_start 1
 gateway_start

@@ -41,10 +41,22 @@ stores_job() {
 	curl -sf -m 2 -o /dev/null -H 'JSL-Delay-Ms: 86400000' -F "source=@$dir/A.java" \
 		-F "stdin=@$dir/input" "$url/jobs"
 }
-is_exhausted() { ! stores_job && ! kill -0 "${pids[peer-1]}" 2>/dev/null; }
-wait_for "a stored job" stores_job
-prlimit --pid "${pids[peer-1]}" --data=4096
-wait_for "the end of the peer" is_exhausted
+refuses_job() { ! stores_job; }
+
+# The peer exits only if the failed allocation belongs to its store, and not to a connection or a
+# write to the disk. That depends on the state of its heap, so each attempt has a new process.
+exits_without_memory() {
+	wait_for "a stored job" stores_job
+	prlimit --pid "${pids[peer-1]}" --data=4096
+	for _ in 1 2 3 4; do
+		wait_for "a refused job" refuses_job
+		timeout 1 tail -s 0.05 -f --pid "${pids[peer-1]}" /dev/null && return
+	done
+	node_kill peer-1
+	peer_start 1
+	return 1
+}
+wait_for "the end of the peer" exits_without_memory
 status=0
 wait "${pids[peer-1]}" || status=$?
 unset 'pids[peer-1]'
