@@ -27,6 +27,7 @@ from fixture import (BIN, SOURCE, WAIT_S, Client, Cluster, Process, Response,
 from server_rows import PASSWORD, query
 
 RATE, POST_EVERY, STEP_MAX_S, MARGIN_REQUESTS = 50, 5, 900, 150
+WARM_UP_REQUESTS = 2000
 # The three peers share this machine, so a start competes with up to three other JVMs.
 START_MS = WAIT_S * 1000
 SESSIONS = """<dependencies><dependency><groupId>org.springframework.boot</groupId>
@@ -91,6 +92,12 @@ class Traffic:
         self.seconds.append(time.monotonic() - due)
         if response.status != status or response.headers["JSL-Cold"] == "true":
             self.faults.append(f"{response!r:.300}, {response.headers['Server-Timing']}")
+
+    def warm_up(self) -> None:
+        """A new JVM can fall behind the rate. jsl would then add instances on the other peers,
+        which makes it worse here, because they have the same cores."""
+        for number in range(WARM_UP_REQUESTS):
+            self._request(number, time.monotonic())
 
     def _send(self, done: threading.Event) -> None:
         began = time.monotonic()
@@ -236,6 +243,7 @@ def run(service: Service) -> None:
                    *(f"--env={name}={value}" for name, value in ENVIRONMENT.items()))
     service.client("alias", "notes", "prod", "1")
     traffic = Traffic(service.cluster)
+    traffic.warm_up()
     change_the_function(service, traffic)
     with traffic.during("a rolling restart"):
         restart_the_peers(service.cluster)
