@@ -59,7 +59,7 @@ struct jsl_node_journal {
 	void (*apply)(void *arg, const struct jsl_node_entry *entry);
 	/**
 	 * Write the whole state into a blob, and return it (taken). NULL: there is no
-	 * memory; the node asks again.
+	 * memory; the node asks again after a second.
 	 */
 	struct jsl_blob *(*save)(void *arg);
 	/** Replace the state by one that save() has written, maybe at another voter. */

@@ -8,6 +8,8 @@
 
 /* For so long after a snapshot, the next one needs limits.kept bytes of entries. */
 #define PAUSE_US UINT64_C(2000000)
+/* The wait after the program had no memory for a snapshot. */
+#define RETAKE_US UINT64_C(1000000)
 
 /* ---- taking ---- */
 
@@ -31,6 +33,10 @@ void jsl_journal__snapshot_take(struct jsl_journal *j, bool needed)
 
 	if (j->snapshots.taking.at.index != 0 || index == 0 || (!needed && !is_due(j)))
 		return;
+	if (j->now_us < j->snapshots.retake_us) {
+		j->starved = true;
+		return;
+	}
 	j->snapshots.taking = (struct jsl_journal_snapshot){
 		.at = {jsl_journal__log_epoch(&j->log, index), index},
 		.history = j->history.id,
@@ -51,7 +57,7 @@ bool jsl_journal__snapshot_taken(struct jsl_journal *j, uint64_t index,
 		return false; /* another voter's snapshot was installed meanwhile */
 	j->snapshots.taking = (struct jsl_journal_snapshot){0};
 	if (data == NULL) {
-		j->starved = true;
+		j->snapshots.retake_us = j->now_us + RETAKE_US;
 		return false;
 	}
 	s.data = data;

@@ -17,7 +17,8 @@ struct jsl_journal__snapshots {
 	struct jsl_journal_snapshot taking;  /* without data; at.index is 0: none */
 	struct jsl_journal_snapshot writing; /* owns its data; data is NULL: none */
 	bool submitted;			     /* the program has been told to write it */
-	bool resets_log; /* L16: it replaces all entries on the disk */
+	bool resets_log;    /* L16: it replaces all entries on the disk */
+	uint64_t retake_us; /* none is taken before this time */
 
 	/* The last snapshot that became durable. */
 	uint64_t last_end;  /* jsl_journal__log_end() of its last entry */

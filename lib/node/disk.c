@@ -178,6 +178,9 @@ static void on_disk(void *arg, enum jsl_journal_event_type type, int err)
 		    "restarted",
 		    dir_of(n),
 		    err == -EPIPE ? "jsl-writer has ended" : jsl_strerror(err));
+	/* Unlike a failed disk, this needs only a restart. */
+	if (type == JSL_JOURNAL_EV_FAILED && err == -ENOMEM)
+		jsl_node__fatal(n, err, "cannot write the journal");
 	post(n, type);
 }
 

@@ -46,6 +46,7 @@ struct jsl_node_state {
 	/* the snapshot that the program fills; NULL: none */
 	struct jsl_blob *snapshot;
 	struct jsl_blob *snapshot_results; /* they follow it; NULL: none */
+	bool snapshot_failed;		   /* the last attempt had no memory */
 	uint64_t snapshot_index;
 	struct event *fill_event;
 };
@@ -227,6 +228,11 @@ static void fill(evutil_socket_t fd, short what, void *arg)
 		ev.data = jsl_blob__join(ev.data, s->snapshot_results);
 	jsl_blob_unref(s->snapshot_results);
 	s->snapshot = s->snapshot_results = NULL;
+	if (ev.data == NULL && !s->snapshot_failed)
+		jsl_log_write(&n->log, JSL_LOG_WARN, "journal",
+			      "no memory to save a snapshot. The journal grows until "
+			      "a retry succeeds");
+	s->snapshot_failed = ev.data == NULL;
 	(void)jsl_node__step(n, &step);
 	jsl_blob_unref(ev.data);
 }

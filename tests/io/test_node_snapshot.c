@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A voter without the memory for a snapshot says so, requests it again, and has the whole
- * state once there is memory.
+ * state once there is memory. Without the memory for a write, it reports a fatal error.
  */
 
 #define _GNU_SOURCE
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -23,22 +24,30 @@ enum { VOTERS = 3, ENTRY = 1 << 20, ENTRIES = 40, STATE = 9 << 20 };
 struct voter {
 	struct jsl_node *node;
 	unsigned applied;
+	unsigned saves, save_warnings;
 	bool told;
 	size_t loaded; /* bytes */
+	int fatal_err;
 };
 
 static struct event_base *base;
 static struct jsl_addr addrs[VOTERS];
 static struct jsl_blob *state; /* of all voters: a snapshot of it costs them nothing */
-static char dir[] = "/tmp/jsl-snapshot-XXXXXX";
-static bool poor; /* no memory for a second state */
+static char dir[32];
+static size_t too_large = SIZE_MAX; /* allocations of at least this size fail */
 
 void *__real_malloc(size_t size);
 void *__wrap_malloc(size_t size);
 
 void *__wrap_malloc(size_t size)
 {
-	return poor && size >= STATE ? NULL : __real_malloc(size);
+	return size >= too_large ? NULL : __real_malloc(size);
+}
+
+static void make_dir(void)
+{
+	snprintf(dir, sizeof(dir), "/tmp/jsl-snapshot-XXXXXX");
+	ck_assert_ptr_nonnull(mkdtemp(dir));
 }
 
 static void apply(void *arg, const struct jsl_node_entry *entry)
@@ -51,7 +60,9 @@ static void apply(void *arg, const struct jsl_node_entry *entry)
 
 static struct jsl_blob *save(void *arg)
 {
-	(void)arg;
+	struct voter *v = arg;
+
+	v->saves++;
 	return jsl_blob_ref(state);
 }
 
@@ -67,11 +78,20 @@ static void print(void *arg, enum jsl_log_level level, const char *module,
 {
 	struct voter *v = arg;
 
+	v->save_warnings += strstr(text, "no memory to save a snapshot") != NULL;
 	v->told |= level == JSL_LOG_WARN && strcmp(module, "journal") == 0 &&
 		   strstr(text, "cannot take a snapshot of 9437184 bytes from ") != NULL;
 }
 
-static void start(struct voter *v, size_t i)
+static void fatal(void *arg, int err, const char *text)
+{
+	struct voter *v = arg;
+
+	ck_assert_ptr_nonnull(strstr(text, "cannot write the journal"));
+	v->fatal_err = err;
+}
+
+static void start(struct voter *v, size_t i, size_t n_voters)
 {
 	struct jsl_node_journal journal = JSL_NODE_JOURNAL_INIT;
 	struct jsl_node_opts opts = JSL_NODE_OPTS_INIT;
@@ -91,10 +111,11 @@ static void start(struct voter *v, size_t i)
 	opts.cluster = "snapshot";
 	opts.id = i + 1;
 	opts.peers = peers;
-	opts.n_peers = VOTERS;
+	opts.n_peers = n_voters;
 	opts.data_dir = dir;
 	opts.lease_max_ms = 30000; /* as in the programs */
 	opts.journal = &journal;
+	opts.callbacks = (struct jsl_node_callbacks){.arg = v, .fatal = fatal};
 	opts.log = (struct jsl_log){.fn = print, .arg = v, .level = JSL_LOG_INFO};
 	ck_assert_msg(jsl_node_new(&v->node, &opts, text, sizeof(text)) == 0, "%s", text);
 }
@@ -113,22 +134,22 @@ START_TEST(a_snapshot_that_cannot_be_taken_is_told_and_sent_again)
 	struct voter voters[VOTERS] = {0};
 	struct jsl_blob *entry = jsl_blob_new(NULL, ENTRY);
 
-	ck_assert_ptr_nonnull(mkdtemp(dir));
+	make_dir();
 	base = event_base_new();
 	state = jsl_blob_new(NULL, STATE);
 	free_addrs(addrs, VOTERS);
 	for (size_t i = 0; i < VOTERS; i++)
-		start(&voters[i], i);
+		start(&voters[i], i, VOTERS);
 	append(&voters[0], &voters[2], entry); /* the first use needs all voters */
 	jsl_node_free(voters[2].node);
 	for (unsigned i = 1; i < ENTRIES; i++)
 		append(&voters[0], &voters[1], entry);
 
-	poor = true;
-	start(&voters[2], 2);
+	too_large = STATE;
+	start(&voters[2], 2, VOTERS);
 	RUN_UNTIL(base, voters[2].told);
 	ck_assert_uint_eq(voters[2].loaded, 0);
-	poor = false;
+	too_large = SIZE_MAX;
 	RUN_UNTIL(base, voters[2].loaded == STATE);
 
 	for (size_t i = 0; i < VOTERS; i++)
@@ -140,4 +161,55 @@ START_TEST(a_snapshot_that_cannot_be_taken_is_told_and_sent_again)
 }
 END_TEST
 
-SUITE_MAIN("node_snapshot", a_snapshot_that_cannot_be_taken_is_told_and_sent_again)
+/* Starts a cluster of one voter, whose save() has no memory. Returns an entry (given). */
+static struct jsl_blob *start_alone(struct voter *v)
+{
+	make_dir();
+	base = event_base_new();
+	state = NULL;
+	too_large = SIZE_MAX;
+	free_addrs(addrs, 1);
+	start(v, 0, 1);
+	return jsl_blob_new(NULL, ENTRY);
+}
+
+static void stop_alone(struct voter *v, struct jsl_blob *entry)
+{
+	jsl_node_free(v->node);
+	jsl_blob_unref(entry);
+	event_base_free(base);
+	remove_dir(dir);
+}
+
+START_TEST(a_failed_save_is_retried_while_the_voter_serves)
+{
+	struct voter voter = {0};
+	struct jsl_blob *entry = start_alone(&voter);
+	uint64_t begin_us = jsl_now_us();
+
+	append(&voter, &voter, entry);
+	RUN_UNTIL(base, voter.saves >= 2);
+	ck_assert_uint_ge(jsl_now_us() - begin_us, 1000000);
+	ck_assert_uint_eq(voter.save_warnings, 1);
+	append(&voter, &voter, entry);
+	stop_alone(&voter, entry);
+}
+END_TEST
+
+START_TEST(a_write_without_memory_is_fatal)
+{
+	struct voter voter = {0};
+	struct jsl_blob *entry = start_alone(&voter);
+
+	append(&voter, &voter, entry);
+	too_large = ENTRY;
+	ck_assert_int_eq(jsl_node_append(voter.node, entry, NULL, NULL), 0);
+	RUN_UNTIL(base, voter.fatal_err == -ENOMEM);
+	ck_assert_uint_eq(voter.applied, 1);
+	stop_alone(&voter, entry);
+}
+END_TEST
+
+SUITE_MAIN("node_snapshot", a_snapshot_that_cannot_be_taken_is_told_and_sent_again,
+	   a_failed_save_is_retried_while_the_voter_serves,
+	   a_write_without_memory_is_fatal)
