@@ -17,6 +17,17 @@ status_of() {
 	echo $status
 }
 
+has_exited() { ! kill -0 "${pids[$1]}" 2>/dev/null; }
+
+# expect_restart PROGRAM NODE REASON: the node has exited for this reason, and would be restarted.
+expect_restart() {
+	local status=0
+	wait "${pids[$2]}" || status=$?
+	unset "pids[$2]"
+	tail -n 1 "$dir/$2.out" | grep "$3" || fail "the $1 has stopped for another reason"
+	restarts "$1" $status || fail "the $1 stays down after exit status $status"
+}
+
 peer_start 1
 gateway_start
 wait_for "readiness" is_ready
@@ -41,24 +52,16 @@ stores_job() {
 	curl -sf -m 2 -o /dev/null -H 'JSL-Delay-Ms: 86400000' -F "source=@$dir/A.java" \
 		-F "stdin=@$dir/input" "$url/jobs"
 }
-refuses_job() { ! stores_job; }
+is_exhausted() { ! stores_job && has_exited peer-1; }
+wait_for "a stored job" stores_job
+prlimit --pid "${pids[peer-1]}" --data=4096
+wait_for "the end of the peer" is_exhausted
+expect_restart peer peer-1 memory
 
-# The peer exits only if the failed allocation belongs to its store, and not to a connection or a
-# write to the disk. That depends on the state of its heap, so each attempt has a new process.
-exits_without_memory() {
-	wait_for "a stored job" stores_job
-	prlimit --pid "${pids[peer-1]}" --data=4096
-	for _ in 1 2 3 4; do
-		wait_for "a refused job" refuses_job
-		timeout 1 tail -s 0.05 -f --pid "${pids[peer-1]}" /dev/null && return
-	done
-	node_kill peer-1
-	peer_start 1
-	return 1
-}
-wait_for "the end of the peer" exits_without_memory
-status=0
-wait "${pids[peer-1]}" || status=$?
-unset 'pids[peer-1]'
-tail -n 1 "$dir/peer-1.out" | grep memory || fail "the peer has stopped for another reason"
-restarts peer $status || fail "the peer stays down after exit status $status"
+echo "an idle gateway has no memory left for connections"
+node_kill gateway
+gateway_start
+wait_for "the gateway" curl -sf -m 5 -o /dev/null "$url/healthz"
+prlimit --pid "${pids[gateway]}" --data=4096
+wait_for "the end of the gateway" has_exited gateway
+expect_restart gateway gateway 'the process is out of memory'

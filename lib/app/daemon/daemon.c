@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sysexits.h>
@@ -27,6 +28,8 @@
 #include "base/utf8.h"
 
 #define MESSAGE_MAX (2 * DAEMON_PATH_MAX)
+
+enum { SPARE_BYTES = 1 << 20, STARVED_S_MAX = 5 };
 
 _Static_assert(DAEMON_PATH_MAX >= PATH_MAX, "realpath() writes up to PATH_MAX bytes");
 
@@ -161,6 +164,37 @@ static void reload_signal(evutil_socket_t fd, short what, void *arg)
 	}
 }
 
+/* Asks the kernel first, so that the check leaves a healthy process's heap untouched. */
+static bool has_spare_memory(void)
+{
+	void *volatile block = mmap(NULL, SPARE_BYTES, PROT_READ | PROT_WRITE,
+				    MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+
+	if (block != MAP_FAILED) {
+		(void)munmap(block, SPARE_BYTES);
+		return true;
+	}
+	block = malloc(SPARE_BYTES);
+	if (block == NULL)
+		return false;
+	free(block);
+	return true;
+}
+
+/* Most failed allocations only close a connection or refuse a request. Without this
+ * check, a process at its memory limit could stay up forever without serving. */
+static void check_memory(evutil_socket_t fd, short what, void *arg)
+{
+	struct daemon *d = arg;
+
+	(void)fd;
+	(void)what;
+	d->starved_s = has_spare_memory() ? 0 : d->starved_s + 1;
+	if (d->starved_s == STARVED_S_MAX)
+		daemon_abort(d->nodes, -ENOMEM,
+			     "the process is out of memory: raise its limit");
+}
+
 /* Leases are in milliseconds, so the timers of the loop must be precise. */
 static struct event_base *new_base(void)
 {
@@ -249,6 +283,8 @@ void daemon_deinit(struct daemon *d)
 	for (int i = 0; i < 3; i++)
 		if (d->signals[i] != NULL)
 			event_free(d->signals[i]);
+	if (d->memory_timer != NULL)
+		event_free(d->memory_timer);
 	if (d->base != NULL)
 		event_base_free(d->base);
 	jsl_conf_secrets_deinit(&d->secrets);
@@ -258,6 +294,10 @@ void daemon_deinit(struct daemon *d)
 
 int daemon_run(struct daemon *d)
 {
+	d->memory_timer = event_new(d->base, -1, EV_PERSIST, check_memory, d);
+	if (d->memory_timer == NULL ||
+	    evtimer_add(d->memory_timer, &(struct timeval){.tv_sec = 1}) < 0)
+		return daemon_fail_start(d->program, -ENOMEM, "out of memory");
 	jsl_conf_secrets_deinit(&d->secrets);
 	(void)jsl_notify(getenv("NOTIFY_SOCKET"), "READY=1");
 	if (event_base_dispatch(d->base) < 0)

@@ -35,6 +35,8 @@ struct daemon {
 	void (*leave)(struct daemon *d);
 	struct event_base *base;
 	struct event *signals[3];
+	struct event *memory_timer;
+	unsigned starved_s; /* consecutive seconds without spare memory */
 	bool stopping;
 	int status;
 	struct daemon_paths paths;
