@@ -72,6 +72,11 @@ class Server(Client):
         """Threads that have ended meanwhile do not count."""
         return sum(max(0, ns - before.get(path, 0)) for path, ns in self.cpu_times().items()) / 1e9
 
+    def jit_cpu_s_since(self, before: dict[str, int]) -> float:
+        """Counts only the threads of the JIT compilers."""
+        return sum(max(0, ns - before.get(path, 0)) for path, ns in self.cpu_times().items()
+                   if "CompilerThre" in read_proc(path.replace("schedstat", "comm"))) / 1e9
+
     def memory_mb(self, *fields: str) -> float:
         return memory_mb(self.pids(), *fields)
 

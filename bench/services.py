@@ -38,8 +38,8 @@ from functions_systems import Bare, Cluster, Server
 TESTS = Path(__file__).resolve().parent.parent / "tests/integration"
 DRIVER = "/usr/share/java/postgresql.jar"
 DATABASE_PORT, PASSWORD = 29603, "benchmark"
-WARM_UP_S = 40  # the JIT needs that long for Tomcat while the load takes both cores
-SPRING_WARM_UP_S, SPRING_HEAP_MB, SPRING_PATH = 90, 256, "/actuator/health"
+WARM_UP_STEPS, STEP_S, IDLE_JIT_S = 30, 10, 0.5
+SPRING_HEAP_MB, SPRING_PATH = 256, "/actuator/health"
 QUERIES = """import com.sun.net.httpserver.*;
 import java.sql.*;
 
@@ -110,14 +110,31 @@ def database(args: argparse.Namespace) -> None:
     verdict("p50 in us", mid[INSIDE][0], round(max(alone_us + 200, 2 * alone_us)), None, most=True)
 
 
-def compare_rates(args: argparse.Namespace, cluster: Cluster, runs: dict[str, tuple[Server, str]],
-                  warm_up_s: int) -> float:
+def warm_up(name: str, server: Server, path: str) -> None:
+    """Loads the server until its JIT compiler is idle.
+
+    A fixed time would favour `java -jar`, which goes on compiling during the function's turns,
+    while an idle function is frozen. The steps with one connection leave a core to the compiler.
+    """
+    for _ in range(WARM_UP_STEPS):
+        before = server.cpu_times()
+        rate = wrk.run(STEP_S, 64, server.url(path))["rate"]
+        wrk.run(STEP_S, 1, server.url(path))
+        jit_s = server.jit_cpu_s_since(before)
+        lab.say(f"warm-up, {name}: {rate:.0f} calls/s, {jit_s:.1f} s in the JIT compiler")
+        if jit_s < IDLE_JIT_S:
+            return
+    raise SystemExit(f"services.py: the JIT compiler is still busy ({name})")
+
+
+def compare_rates(args: argparse.Namespace, cluster: Cluster,
+                  runs: dict[str, tuple[Server, str]]) -> float:
     """Prints the figures, and returns the rate on jsl as a share of the rate without it."""
     if len({server.ok("GET", path).data for server, path in runs.values()}) != 1:
         raise SystemExit("services.py: the two servers give different answers")
     wait_for_archives(cluster)  # or their building would fall into the rounds
-    for server, path in runs.values():
-        wrk.run(warm_up_s, 64, server.url(path))
+    for name, run in runs.items():
+        warm_up(name, *run)
     rounds = [{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)]
     mid = print_loads(rounds)
     return mid[INSIDE]["rate"] / mid[ALONE]["rate"]
@@ -132,7 +149,7 @@ def tomcat(args: argparse.Namespace) -> None:
     alone.wait_until_up()
     cluster.ok("PUT", "/functions/shop", {"archive": upload(cluster, jar), "server": True})
     runs: dict[str, tuple[Server, str]] = {ALONE: (alone, "/"), INSIDE: (cluster, "/fn/shop/")}
-    ratio = compare_rates(args, cluster, runs, WARM_UP_S)
+    ratio = compare_rates(args, cluster, runs)
     alone.close()
     cluster.close()
     verdict("rate / Tomcat alone", ratio, 0.4, None)
@@ -200,7 +217,7 @@ def spring(args: argparse.Namespace) -> None:
     cluster, alone = Cluster(1), Server(29601)
     start_spring(alone)
     runs = {ALONE: (alone, SPRING_PATH), INSIDE: (cluster, deploy_spring(cluster))}
-    ratio = compare_rates(args, cluster, runs, SPRING_WARM_UP_S)
+    ratio = compare_rates(args, cluster, runs)
     alone_mb, inside_mb = alone.memory_mb("Rss"), cluster.largest_sandbox_mb()
     alone.close()
     cluster.close()
