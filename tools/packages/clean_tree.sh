@@ -9,6 +9,7 @@
 #  - Booted with systemd, the services run.
 #  - The packages of the previous version, in the directory OLD, upgrade to these (upgraded.sh).
 #  - So does a cluster of three machines under load (rolling.sh).
+#  - An upgrade that fails on a full disk can be completed.
 #  - The commands of doc/operations/production.md work (production.sh).
 #
 # After a purge nothing is left of the packages. The script needs root and the network. --tree keeps
@@ -143,6 +144,8 @@ say "The services"
 booted services
 say "An upgrade from the previous version"
 booted upgrade
+say "An upgrade on a full disk"
+booted aborted
 say "A rolling upgrade of three machines"
 "$here/rolling.sh" "$tree"
 say "One production machine"

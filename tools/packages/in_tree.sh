@@ -10,8 +10,9 @@ fail() {
 	exit 1
 }
 
+# install DIRECTORY [APT-OPTION]
 install() {
-	apt-get -q -y -o Dpkg::Options::=--force-confold --no-install-recommends \
+	apt-get -q -y -o Dpkg::Options::=--force-confold --no-install-recommends ${2:+"$2"} \
 		install "$here/$1"/*.deb >"$here/log" 2>&1 || {
 		cat "$here/log"
 		fail "apt-get install of $1"
@@ -93,8 +94,8 @@ no_namespaces() {
 	wait $peer || fail "exit $? of the peer"
 }
 
-# services: a new installation and its purge. systemd runs this stage and the next one as a service,
-# and powers off after it.
+# services: a new installation and its purge. systemd runs this stage and each of the following ones
+# as a service, and powers off after it.
 services() {
 	install debs
 	sh $here/tests/services
@@ -118,7 +119,37 @@ upgrade() {
 	echo "upgrade: ok"
 }
 
+# on_full_disk COMMAND...: the command must fail, because the runner's helpers do not fit.
+on_full_disk() {
+	helpers=/usr/libexec/jsl
+	cp -a $helpers/. /tmp/helpers
+	mount -t tmpfs -o size=1m,mode=755 tmpfs $helpers
+	cp -a /tmp/helpers/. $helpers
+	cat /dev/zero >$helpers/filler 2>/dev/null || :
+	! "$@" >"$here/log" 2>&1 || fail "$1 succeeded on a full disk"
+	umount $helpers
+	grep 'No space left on device' "$here/log" || fail "$1 says: $(cat "$here/log")"
+}
+
+# aborted: after a failed upgrade, the peer runs as soon as its packages have the same version.
+aborted() {
+	install old
+	systemctl -q disable jsl-peer # a peer that was started by hand must also return
+	on_full_disk dpkg -i $here/debs/libjsl-runner_*.deb
+	hello || fail "the previous version's peer has not returned"
+
+	on_full_disk dpkg -i $here/debs/jsl-peer_*.deb $here/debs/libjsl0_*.deb \
+		$here/debs/libjsl-runner_*.deb
+	[ "$(systemctl is-active jsl-peer)" = inactive ] || fail "a partly upgraded peer was started"
+	grep 'jsl-peer stays stopped' "$here/log" || fail "dpkg does not say that the peer is stopped"
+
+	install debs --fix-broken
+	hello || fail "the upgraded peer has not returned"
+	purge
+	echo "aborted: ok"
+}
+
 case $1 in
-apparmor | install | list | no_namespaces | purge | services | upgrade) "$@" ;;
+aborted | apparmor | install | list | no_namespaces | purge | services | upgrade) "$@" ;;
 *) fail "no stage $1" ;;
 esac
