@@ -296,7 +296,7 @@ void ledger_stopped(int machine, const char *why)
 
 	note("%d stops: %s", machine + 1, why);
 	if (!ledger_is_foreign(machine) && !m->dir.old && !m->dir.forked &&
-	    !passed_over && !files_lack_record(&m->dir))
+	    !passed_over && !m->must_yield && !files_lack_record(&m->dir))
 		fail("J6: %d stops with a good directory: %s", machine + 1, why);
 	op.counts.stops += !m->stopped;
 	m->stopped = true;

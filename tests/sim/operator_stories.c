@@ -420,6 +420,35 @@ static void restore_waits_for_a_forgotten_voter(void)
 	remedy_all();
 }
 
+/*
+ * A limit of L27: the only voter of a changed list has the newer list, so it stops a
+ * restored cluster of one voter. That cluster keeps its files, and loses nothing.
+ */
+static void forgotten_only_voter_stops_a_restored_one(void)
+{
+	uint64_t state;
+
+	found(BIT(0));
+	add(1);
+	act_ask(JSL_NODE_REMOVE_VOTER, 0);
+	expect_end(JSL_NODE_CHANGE_DONE);
+	state = op.main->of[op.main->last].state;
+	act_stop(ALL_MACHINES);
+	act_wipe(BIT(0));
+	act_forget_cluster(BIT(0));
+	act_restore(0, state, 1);
+	remedy_all();
+	run_load(SECONDS(1));
+
+	op.machines[0].must_yield = true;
+	act_start(BIT(1));
+	expect_stop(0);
+	op.machines[0].must_yield = false;
+	act_wipe(BIT(1));
+	act_start(BIT(0));
+	remedy_all();
+}
+
 static uint64_t common_format(void)
 {
 	int leader = world_leader(op.w);
@@ -530,6 +559,7 @@ static const struct {
 	STORY(removed_voter_builds_on_no_lost_entry),
 	STORY(successors_wait_for_the_lease),
 	STORY(restore_waits_for_a_forgotten_voter),
+	STORY(forgotten_only_voter_stops_a_restored_one),
 	STORY(new_format_needs_all_voters),
 	STORY(cut_journal_does_not_count),
 	STORY(single_voter_notices_its_cut_journal),

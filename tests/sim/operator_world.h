@@ -96,6 +96,7 @@ struct machine {
 	bool stopped;		/* it has stopped itself, or has refused to start */
 	bool reported;		/* an alarm of another node names its directory */
 	bool alarming;		/* it is one side of an alarm about histories */
+	bool must_yield;	/* a story expects it to stop with a good directory */
 	uint64_t format;	/* L34 */
 	uint64_t stalled_until; /* its disk */
 

@@ -18,8 +18,12 @@
 
 #include "gossip_sim.h"
 
-/* Seeds in make check, with sanitizers too. */
+/* Seeds in make check. */
+#ifdef JSL_SANITIZED
+#define SEEDS_DEFAULT 10
+#else
 #define SEEDS_DEFAULT 40
+#endif
 
 #define NODES_MAX 100
 

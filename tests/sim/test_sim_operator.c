@@ -94,6 +94,13 @@ static int run_seeds(uint64_t first, uint64_t n)
 	return failed;
 }
 
+/* Seeds that have found a fault. */
+static int run_regressions(void)
+{
+	return run_seeds(6098, 1) + /* L14: the leader's UNUSED is lost */
+	       run_seeds(7377, 1);  /* L28: a leader has lost its disk */
+}
+
 static int run_story(size_t i)
 {
 	int failed = 0;
@@ -141,6 +148,7 @@ int main(int argc, char **argv)
 		failed = run_seeds(options.seed != 0 ? options.seed : 1,
 				   options.seeds != 0 ? options.seeds : 1);
 	else
-		failed = run_stories(NULL) + run_seeds(1, DEFAULT_SEEDS);
+		failed = run_stories(NULL) + run_regressions() +
+			 run_seeds(1, DEFAULT_SEEDS);
 	return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -15,6 +15,8 @@
 #include "base/util.h"
 #include "uploads.h"
 
+#define REGRESSION_SEED 1366 /* loses a disk right after a voter is added */
+
 #define SEEDS	  10
 #define FAULTS_US MS(60000)
 #define TICK_US	  MS(20)
@@ -243,6 +245,17 @@ static void play(uint64_t seed, bool trace)
 	settle(true);
 }
 
+static bool passes(uint64_t seed, bool trace, uint64_t *events)
+{
+	play(seed, trace);
+	*events += sim.events;
+	sim_deinit();
+	if (sim.failure[0] == '\0')
+		return true;
+	printf("seed %" PRIu64 ": %s at %" PRIu64 " us\n", seed, sim.failure, sim.now);
+	return false;
+}
+
 static void print_totals(uint64_t seeds, double seconds, uint64_t events)
 {
 	printf("%" PRIu64 " seeds in %.1f s: %" PRIu64 " events, %" PRIu64
@@ -271,15 +284,11 @@ int main(int argc, char **argv)
 	if (o.seed != 0)
 		first = last = o.seed;
 	for (uint64_t seed = first; seed <= last; seed++) {
-		play(seed, o.trace);
-		events += sim.events;
-		sim_deinit();
-		if (sim.failure[0] != '\0') {
-			printf("seed %" PRIu64 ": %s at %" PRIu64 " us\n", seed,
-			       sim.failure, sim.now);
+		if (!passes(seed, o.trace, &events))
 			return EXIT_FAILURE;
-		}
 	}
 	print_totals(last - first + 1, options_seconds() - began, events);
+	if (argc == 1 && !passes(REGRESSION_SEED, false, &events))
+		return EXIT_FAILURE;
 	return argc > 1 || play_stories(NULL, false) ? EXIT_SUCCESS : EXIT_FAILURE;
 }
