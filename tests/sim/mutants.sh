@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: none
 # Each safety rule removed in turn (lib/base/rule.h): a simulator must catch it. Prints
 # the table, with the seed, or "story" where only one of those finds it; exits 1 if a
 # rule can go unnoticed, or the simulators are not quiet with all rules in place.
@@ -10,6 +11,8 @@ set -u
 . "$(dirname "$0")/build_sim.sh"
 out=${JSL_BUILD:-.}/tests/sim/mutants
 JOBS=$(nproc)
+# A run that exceeds this limit has shown nothing, so its row fails.
+LIMIT_S=${MUTANT_LIMIT_S:-600}
 
 # rule | simulator | seeds within which it must be caught | what is removed; the first
 # rows remove nothing, and must be quiet for so many. R13 is two conditions; the
@@ -632,14 +635,19 @@ first_crash() {
 
 # run_row RULE SIMULATOR SEEDS TEXT: one line of the table; the rule "none" is none
 run_row() {
-	local exe=$out/$2-$1 log=$out/$2-$1.log caught what='' verdict=ok rc=0
+	local exe=$out/$2-$1 log=$out/$2-$1.log caught what='' verdict=ok rc=0 stories_rc=0
 	build_mutant "$2" "$1" "$exe" "$out/objects" || {
 		echo "BAD $1: $2 does not build"
 		return 1
 	}
 	caught=-
-	timeout 600 "$exe" --seeds "$3" >"$log" 2>&1 || rc=$?
-	if [ $rc -gt 128 ]; then
+	timeout "$LIMIT_S" "$exe" --seeds "$3" >"$log" 2>&1 || rc=$?
+	if [[ $rc = 0 && $2 =~ ^(election|cluster|journal|operator|functions|uploads)$ ]]; then
+		timeout "$LIMIT_S" "$exe" --stories >"$log" 2>&1 || stories_rc=$?
+	fi
+	if [ $rc = 124 ] || [ $stories_rc = 124 ] || grep -q 'Test timeout expired' "$log"; then
+		verdict=BAD what="timed out"
+	elif [ $rc -gt 128 ]; then
 		caught=$(first_crash "$exe" "$3" 2>/dev/null) what="the simulator ends with signal $((rc - 128))"
 	elif [ $rc != 0 ] && [ "$3" = 0 ]; then
 		caught=suite what=$(sed -nE 's/^.*:[FE]:([a-z0-9_]+):.*/\1/p' "$log" | head -1)
@@ -647,7 +655,7 @@ run_row() {
 		caught=$(sed -nE 's/.*\bseed ([0-9]+).*/\1/p' "$log" | head -1)
 		# The line that names the seed says what failed, after the first colon.
 		what=$(sed -nE 's/^.*\bseed [0-9]+[^:]*: //p' "$log" | head -1)
-	elif [[ $2 =~ ^(election|cluster|journal|operator|functions|uploads)$ ]] && ! "$exe" --stories >"$log" 2>&1; then
+	elif [ $stories_rc != 0 ]; then
 		caught=story
 		what=$(sed -nE 's/^([a-z_0-9 ]+, [0-9] voters|story [a-z_]+): //p' "$log" | grep -vx ok | head -1)
 	fi
@@ -671,19 +679,29 @@ if [ -n "$uncovered" ]; then
 fi
 [ "${1:-}" != --check ] || exit 0
 
+# rows_of NAME: prints the rows of this rule or simulator.
+rows_of() { rows | awk -F '|' -v name="$1" '$1 == name || $2 == name'; }
+
+for name; do
+	[ -n "$(rows_of "$name")" ] || {
+		echo "BAD: $0 has no rule or simulator '$name'"
+		exit 2
+	}
+done
+
 rm -rf "$out/objects"
 mkdir -p "$out/objects" || exit 1
 printf '%-3s %-16s %-37s %-12s %6s  %s\n' "" rule removed simulator seed "what failed"
 {
 	if [ $# -eq 0 ]; then rows; else
-		for rule; do rows | grep -E "^([^|]*\|)?$rule\|"; done
+		for name; do rows_of "$name"; done
 	fi
 } >"$out/rows"
 bad=0 n=0
 while IFS='|' read -r rule sim seeds text; do
 	run_row "$rule" "$sim" "$seeds" "$text" >"$out/row.$n" &
 	n=$((n + 1))
-	if [ $((n % JOBS)) = 0 ]; then wait; fi
+	while [ "$(jobs -rp | wc -l)" -ge "$JOBS" ]; do wait -n; done
 done <"$out/rows"
 wait
 for ((i = 0; i < n; i++)); do
