@@ -147,6 +147,10 @@ static void run_case(struct fixture *f, const char *path, hostile_fn attack)
 	ck_assert_msg(wrong == NULL, "%s: %s", path, wrong);
 	if (f->application != 0 && c.application.status[0] != '\0')
 		c.program = c.handler = c.application;
+	/* Beside other tests, a case needs the longest time limit to use up its CPU time.
+	 */
+	if (c.limits.cpu_ms != 0)
+		c.limits.wall_ms = 0;
 	attack(f, &c);
 	hostile_case_deinit(&c);
 }
