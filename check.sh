@@ -1,17 +1,18 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# The test command; usage() below says what it does. The last line has the totals.
+# The test command; see usage() and doc/internals/testing.md. The last line has the totals.
 set -eu
 cd "$(dirname "$0")"
 . tests/lib/build.sh
+. tests/lib/parts.sh
 
-# The parts of each mode. The test command without options is the part plain. A release has each
-# check of CI: distcheck runs the tests of plain, and long those of system.
-CI_PARTS='plain lint sanitize system abi'
-FULL_PARTS='lint sanitize long apps abi dist valgrind coverage'
-RELEASE_PARTS='dist abi lint distcheck packages sanitize valgrind long apps mutants'
+# The parts of each mode, the cheap ones first. The test command without options is the part plain,
+# whose tests a release runs in distcheck.
+CI_PARTS='style plain abi analyze sanitize system'
+FULL_PARTS='style plain abi dist analyze sanitize system long apps valgrind coverage'
+RELEASE_PARTS='style dist abi analyze distcheck packages sanitize system valgrind long apps mutants'
 # A skipped check fails these parts in CI. The others have tests that a container cannot run.
-CI_STRICT_PARTS='lint system abi'
+CI_STRICT_PARTS='style abi analyze system'
 # A third of clang's default, which halves the time of clang-tidy. The other modes use the default.
 CI_ANALYZER_NODES=75000
 # A part fails if it takes longer.
@@ -21,22 +22,32 @@ PART_MINUTES=360
 usage() {
 	cat <<'END'
 usage: ./check.sh                      build with gcc, run make check
-       ./check.sh --full [PART...]     that and all further parts, or these parts only
-       ./check.sh --ci [PART...]       what CI runs: that, lint, sanitize, system and abi;
-                                       a part fails if it takes more than 35 minutes
+       ./check.sh PATTERN...           the matching tests of any tier
+       ./check.sh --sanitize PATTERN...
+                                       the same with ASan and UBSan
+       ./check.sh --failed             the tests that have not passed since they failed
+       ./check.sh --list [PATTERN...]  print tests with their tags and +needs
+       ./check.sh --full [PART...]     all parts, or these parts only
+       ./check.sh --ci [PART...]       what CI runs: style, plain, abi, analyze, sanitize and
+                                       system; a part fails if it takes more than 35 minutes
        ./check.sh --minutes N          the same with a limit of N minutes for each part
-       ./check.sh --release [PART...]  all checks of a release, or these parts only, as root;
-                                       a skipped check is a failure (doc/internals/releasing.md)
+       ./check.sh --release [--resume] [PART...]
+                                       all checks of a release, or these parts only, as root;
+                                       a skipped check is a failure. --resume leaves out the
+                                       parts that have passed on the same source tree
 
-On Debian it installs the packages that are missing. The parts:
-  lint       cppcheck, clang-tidy, shellcheck, Doxygen, the format, Python, JavaScript,
-             Checkstyle
-  sanitize   make check and the tests of isolation, built by clang with ASan and UBSan
-  system     a fixed selection of the long tests (only --ci)
-  long       models, upgrade, load with faults, control groups of version 2, OpenAPI,
-             the web console in Chromium, the quiet soak of real applications
-  apps       frameworks and libraries from Maven Central behave as with plain java
+A PATTERN is a part of a test's path, which may contain * and ?, or tag:TAG.
+On Debian, the packages that are missing get installed. The parts:
+  style      the format, shellcheck, Doxygen, Python, JavaScript, Checkstyle
+  plain      make check
   abi        the library's interface beside that of the previous version
+  analyze    cppcheck and clang-tidy
+  lint       style and analyze
+  sanitize   unit tests, simulators and cluster tests, built by clang with ASan and UBSan
+  system     CI's tests without sanitizers: upgrades, real applications, the web console
+  long-NAME  one shard of the long tests (doc/internals/testing.md)
+  long       all shards
+  apps       frameworks and libraries from Maven Central behave as with plain java
   dist       two tarballs have the same bytes, and all files
   valgrind   unit tests and simulators under memcheck
   coverage   which lines the tests run (only --full)
@@ -46,73 +57,9 @@ On Debian it installs the packages that are missing. The parts:
 END
 }
 
-# packages PART: prints the packages that only this part needs.
-packages() {
-	case $1 in
-	lint) echo checkstyle git clang-format-19 clang-tidy cppcheck doxygen flake8 libgearman-dev librabbitmq-dev libzookeeper-mt-dev mypy shellcheck "$(command -v npm >/dev/null || echo npm)" ;;
-	sanitize) echo clang libclang-rt-dev ;;
-	system)
-		echo chromium fonts-dejavu-core git junit5 maven
-		command -v npm >/dev/null || echo npm
-		;;
-	long)
-		packages system
-		echo awscli btrfs-progs e2fsprogs iproute2 libh2-java
-		echo libjackson2-databind-java libtomcat10-embed-java python3-boto3 spin strace
-		echo libhikaricp-java libpostgresql-jdbc-java postgresql
-		echo libjakarta-annotation-api-java user-mode-linux
-		;;
-	apps) echo maven postgresql "$(command -v npm >/dev/null || echo npm)" ;;
-	abi) echo abigail-tools git ;;
-	valgrind) echo valgrind ;;
-	coverage) echo lcov ;;
-	distcheck) echo libfontconfig1 libharfbuzz0b ;;
-	packages) echo lintian ;;
-	esac
-}
-
-# build_tests DIR: optimizes only the simulators. For other tests, that takes longer than it saves.
-build_tests() {
-	make -s -C "$1" -j"$(nproc)" simulators
-	make -s -C "$1" -j"$(nproc)" check TESTS= CFLAGS='-g -O0'
-}
-
-# part NAME: returns 0 if it passed.
-part() {
-	# shellcheck disable=SC2046
-	install_extra $(packages "$1")
-	unpack_proxies
-	case $1 in
-	plain)
-		build build/plain --enable-werror
-		build_tests build/plain
-		make -s -C build/plain check
-		;;
-	sanitize)
-		build build/sanitize --enable-werror --enable-sanitize=address,undefined CC=clang
-		build_tests build/sanitize
-		make -s -C build/sanitize check-sanitize
-		;;
-	system | long)
-		build_tests build/plain
-		make -s -C build/plain "check-$1"
-		;;
-	valgrind)
-		build_tests build/plain
-		make -s -C build/plain valgrind
-		;;
-	distcheck)
-		make -s -C build/plain -j"$(nproc)" distcheck DISTCHECK_CONFIGURE_FLAGS='-q --enable-werror'
-		;;
-	packages)
-		DEB_BUILD_OPTIONS='nocheck terse' make -s -C build/plain deb
-		lintian --allow-root --fail-on error build/plain/deb/*.changes
-		make -s -C build/plain check-deb
-		;;
-	apps) make -s -C build/plain check-apps ;;
-	dist) make -s -C build/plain dist-same ;;
-	*) make -s -C build/plain "$1" ;;
-	esac
+refuse() {
+	echo "$0: $*" >&2
+	exit 2
 }
 
 # failed PART: notes that the part failed, with the reasons from the standard input.
@@ -121,7 +68,7 @@ failed() {
 	{
 		echo "FAIL: $1"
 		sed 's/^/    /'
-		echo "    again: ./check.sh $mode $1"
+		echo "    again: ./check.sh ${again:-$mode $1}"
 	} >>build/failed
 }
 
@@ -135,108 +82,190 @@ is_strict() {
 	[ "$mode" = --release ] || [[ $mode = --ci && " $CI_STRICT_PARTS " = *" $1 "* ]]
 }
 
-# run PART: runs the part within the time limit, and notes the result.
+# limited LOG COMMAND...: runs the command within the time limit. timeout has a process group of
+# its own, which Ctrl-C does not reach, so the trap passes the signal on.
+limited() {
+	local rc=0 tee
+	exec 3> >(tee -i "$1")
+	tee=$!
+	timeout -k 30 "${minutes}m" "${@:2}" >&3 2>&3 3>&- &
+	exec 3>&-
+	trap 'kill $!; wait $! $tee || :; exit 130' HUP INT TERM
+	wait $! || rc=$?
+	trap - HUP INT TERM
+	wait $tee
+	return $rc
+}
+
+# run PART [PATTERN...]: runs the part, notes the result, and sets verdict.
 run() {
-	local rc start=$SECONDS tree=build/plain log=build/$1.log verdict=FAILED skips
-	[ "$1" != sanitize ] || tree=build/sanitize
-	rm -f $tree/tests/results*
+	local rc=0 start=$SECONDS log=build/$1.log results skips
+	results=$(tree_of "$1")/tests/results
+	rm -f "$results"*
 	echo "== $1"
-	timeout -k 30 "${minutes}m" "$0" --part "$1" 2>&1 | tee "$log"
-	rc=${PIPESTATUS[0]}
+	install_for "$@"
+	limited "$log" ./check.sh --part "$@" || rc=$?
 	echo "== $1: $((SECONDS - start)) s"
-	if [ -f $tree/tests/results ]; then
-		cat $tree/tests/results >>build/results
-		cat $tree/tests/results.failed >>build/failed
+	if [ -f "$results" ]; then
+		cat "$results" >>build/results
+		cat "$results.failed" >>build/failed
 	fi
+	verdict=FAILED
 	if [ "$rc" = 124 ] || [ "$rc" = 137 ]; then
 		failed "$1" <<<"it was killed after $((SECONDS - start)) s; the limit is $minutes minutes"
 	elif [ "$rc" != 0 ]; then
-		[ -s $tree/tests/results.failed ] ||
-			grep -aE 'error:|FAIL|\*\*\*|^E: ' "$log" | head -n 5 | failed "$1"
+		[ -s "$results.failed" ] ||
+			grep -aE 'error:|FAIL|^BAD|\*\*\*|^E: ' "$log" | head -n 5 | failed "$1"
 	elif skips=$(skipped "$log") && is_strict "$1"; then
 		failed "$1" <<<"$skips"
-	elif [ -n "$skips" ] && [ ! -f $tree/tests/results ]; then
+	elif [ -n "$skips" ] && [ ! -f "$results" ]; then
 		verdict=skipped
 		echo "SKIP $1" >>build/results
 	else
 		verdict=ok
-		[ -f $tree/tests/results ] || echo "PASS $1" >>build/results
+		[ -f "$results" ] || echo "PASS $1" >>build/results
 	fi
-	printf '%-10s %5d s  %s\n' "$1" $((SECONDS - start)) "$verdict" >>build/times
+	note_time "$1" $((SECONDS - start)) "$verdict"
+}
+
+note_time() { printf '%-15s %5d s  %s\n' "$@" >>build/times; }
+
+# source_state: prints a hash of the system's release and of all sources, committed or not. It
+# prints nothing outside a git work tree.
+source_state() {
+	[ -e .git ] && git ls-files -z --cached --others --exclude-standard >build/sources || return 0
+	sort -zu -o build/sources build/sources
+	{
+		cat /etc/os-release
+		xargs -0 stat -c '%a %n' <build/sources
+		xargs -0 sha256sum <build/sources
+	} 2>/dev/null | sha256sum
+}
+
+# run_for_release PART: remembers a success, unless the sources have changed during the run.
+run_for_release() {
+	local state record=build/passed/$1
+	state=$(source_state)
+	if $resume && [ -n "$state" ] && [ "$(cat "$record" 2>/dev/null)" = "$state" ]; then
+		echo "PASS $1" >>build/results
+		note_time "$1" 0 'ok in an earlier run'
+		return
+	fi
+	mkdir -p build/passed
+	rm -f "$record"
+	run "$1"
+	[ "$verdict" != ok ] || [ "$(source_state)" != "$state" ] || echo "$state" >"$record"
+}
+
+run_failed() {
+	local name tree tests
+	for name in plain sanitize; do
+		tree=$(tree_of $name)
+		[ -d "$tree" ] || continue
+		tests=$(cd "$tree" && testrun failing)
+		# shellcheck disable=SC2086
+		[ -z "$tests" ] || run $name $tests
+	done
+	[ -s build/times ] || echo "No test has failed in its last run."
+}
+
+# expand PART...: replaces the names that stand for several parts.
+expand() {
+	local name
+	for name; do
+		case $name in
+		lint) printf 'style analyze ' ;;
+		long) printf '%s ' "$(testrun shards)" ;;
+		*) printf '%s ' "$name" ;;
+		esac
+	done
 }
 
 # choose ALL [PART...]: sets parts to the named ones, or to all.
 choose() {
-	local all=$1 name
-	shift
-	for name; do
-		[[ " $all " = *" $name "* ]] || {
-			echo "$0: there is no part '$name'; the parts are: $all" >&2
-			exit 2
-		}
+	local name
+	# shellcheck disable=SC2086
+	all_parts=$(expand $1)
+	parts=$(expand "${@:2}")
+	for name in $parts; do
+		[[ " $all_parts" = *" $name "* ]] ||
+			refuse "there is no part '$name'; the parts are: $all_parts"
 	done
-	parts=${*:-$all}
+	parts=${parts:-$all_parts}
 }
 
-parts=plain minutes=$PART_MINUTES mode=--full
 case ${1:-} in
-'') ;;
---part)
-	VERBOSE=1
-	export VERBOSE
-	part "$2"
+--help)
+	usage
 	exit
 	;;
---full) choose "plain $FULL_PARTS" "${@:2}" ;;
+--part)
+	VERBOSE=1 part "${@:2}"
+	exit
+	;;
+--list)
+	testrun list "${@:2}"
+	exit
+	;;
+esac
+
+command -v python3 >/dev/null || install_missing
+parts=plain minutes=$PART_MINUTES mode=--full resume=false patterns=() again=
+case ${1:-} in
+--full) choose "$FULL_PARTS" "${@:2}" ;;
 --ci)
 	mode=$1 minutes=$CI_PART_MINUTES
 	choose "$CI_PARTS" "${@:2}"
 	;;
 --release)
-	mode=$1
-	choose "$RELEASE_PARTS" "${@:2}"
-	[ "$(id -u)" = 0 ] || {
-		echo "$0: --release needs root, for network namespaces and a clean Debian" >&2
-		exit 2
-	}
+	mode=$1 named=()
+	for word in "${@:2}"; do
+		if [ "$word" = --resume ]; then resume=true; else named+=("$word"); fi
+	done
+	choose "$RELEASE_PARTS" "${named[@]}"
+	[ "$(id -u)" = 0 ] || refuse "--release needs root, for network namespaces and a clean Debian"
 	;;
 --minutes)
 	mode=--ci minutes=${2:-} parts=$CI_PARTS
-	[[ $minutes =~ ^[0-9]*\.?[0-9]+$ && $minutes = *[1-9]* ]] || {
-		echo "$0: --minutes needs a positive number, not '$minutes'" >&2
-		exit 2
-	}
+	[[ $minutes =~ ^[0-9]*\.?[0-9]+$ && $minutes = *[1-9]* ]] ||
+		refuse "--minutes needs a positive number, not '$minutes'"
 	;;
---help)
-	usage
-	exit
+--failed)
+	[ $# = 1 ] || refuse "--failed takes no arguments"
+	mode=$1 again=$1
 	;;
-*)
+--sanitize) parts=sanitize patterns=("${@:2}") again=${*@Q} ;;
+-*)
 	usage >&2
 	exit 2
 	;;
+*) patterns=("$@") again=${*@Q} ;; # also without arguments
 esac
+# A wrong tag or pattern is reported before anything is built.
+testrun list "${patterns[@]}" >/dev/null
 
 mkdir -p build
 : >build/results
 : >build/failed
 : >build/times
+export CHECK_MODE=$mode
 if [ "$mode" = --ci ]; then
 	export CI=true # a test that lacks a package then fails
 	export ANALYZER_NODES=$CI_ANALYZER_NODES
 fi
 install_missing
-if [ "${parts%% *}" != plain ]; then
-	build build/plain --enable-werror
-	printf '%-10s %5d s  ok\n' build $SECONDS >>build/times
-fi
-for name in $parts; do run "$name"; done
+use_compiler_cache
+case $mode in
+--failed) run_failed ;;
+--release) for name in $parts; do run_for_release "$name"; done ;;
+*) for name in $parts; do run "$name" "${patterns[@]}"; done ;;
+esac
 
 if [ "$parts" != plain ]; then
+	note_time total $SECONDS ''
 	cat build/times
-	printf '%-10s %5d s\n' total $SECONDS
 fi
-if [ "$mode" = --release ] && [ "$parts" != "$RELEASE_PARTS" ]; then
+if [ "$mode" = --release ] && [ "$parts" != "$all_parts" ]; then
 	echo "A release needs all parts: $RELEASE_PARTS"
 fi
 cat build/failed

@@ -41,7 +41,7 @@ bench_peers = \
 	%D%/wake.py \
 	%D%/watch.py \
 	%D%/wrk.py
-EXTRA_PROGRAMS = $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
+EXTRA_PROGRAMS += $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
 	$(bench_jobs)
 CLEANFILES += $(bench_programs) $(bench_node) $(bench_append) $(bench_dispatch) $(bench_http) \
 	$(bench_jobs) %D%/append_etcd %D%/append_zookeeper %D%/dispatch_gearman %D%/jobs_rabbitmq

@@ -59,7 +59,8 @@ dist_docinternals_DATA = \
 	%D%/internals/proofs.md \
 	%D%/internals/protocols.md \
 	%D%/internals/releasing.md \
-	%D%/internals/sandbox.md
+	%D%/internals/sandbox.md \
+	%D%/internals/testing.md
 
 EXTRA_DIST += %D%/Doxyfile %D%/internals/architecture.dot %D%/mainpage.dox
 

@@ -11,21 +11,10 @@ examples_programs = \
 	%D%/table \
 	%D%/upper \
 	%D%/watch
-examples_scripts = \
-	%D%/cksum.sh \
-	%D%/counter.sh \
-	%D%/java_dir.sh \
-	%D%/outside.sh \
-		%D%/run.sh \
-	%D%/table.sh \
-	%D%/upper.sh
-EXTRA_DIST += %D%/example.sh %D%/lock.sh $(examples_scripts)
 EXTRA_DIST += %D%/spring-boot/pom.xml %D%/spring-boot/src
 
 if ENABLE_TESTS
 check_PROGRAMS += $(examples_programs)
-integration_tests += $(examples_scripts)
-long_tests += %D%/lock.sh
 endif
 
 %C%_cksum_files_CPPFLAGS = -I$(top_srcdir)/include

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # The examples of the queue as a user runs them: three workers compute the checksums of files. A
 # worker is killed, and then the leader. Each checksum still comes exactly once, and is the one that
 # cksum prints.
@@ -23,11 +24,9 @@ sums() { [ "$(wc -l <"$dir/cksum_files-1.out")" -ge "$1" ]; }
 # Worker 3 has the highest id, so it usually leads. The leader hands out jobs and computes nothing, so
 # worker 1 is killed first.
 wait_for "the first sums" sums 3
-kill -KILL "${pids[cksum_worker-1]}"
-wait "${pids[cksum_worker-1]}" 2>/dev/null || true
+crash cksum_worker-1
 wait_for "more sums" sums 8
-kill -KILL "${pids[cksum_worker-3]}"
-wait "${pids[cksum_worker-3]}" 2>/dev/null || true
+crash cksum_worker-3
 start_worker 1
 wait "${pids[cksum_files-1]}" || fail "cksum_files: exit $?"
 unset "pids[cksum_files-1]"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check smoke
 # Nodes without a vote add to the counter at the same time, while a voter dies. Each gets a value
 # of its own, and the sum survives kill -9 of all voters.
 set -eu

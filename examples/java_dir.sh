@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check smoke
 # The example of the runner as a user runs it: it runs each Java file in a directory, and prints a
 # verdict for each.
 set -eu

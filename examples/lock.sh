@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # A lock passes on when its holder dies, leaves or is paused, each time with a higher token. It
 # stays with a live holder when a voter dies. The paused holder learns that it has lost the lock.
 set -eu
@@ -29,7 +30,7 @@ crash lock-100
 passes 100 101
 
 start lock-102 "$address" 102 printer
-kill -TERM "${pids[lock-101]}"
+end_processes TERM lock-101
 passes 101 102
 
 start lock-103 "$address" 103 printer

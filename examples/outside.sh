@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The examples build and start outside this tree. They need only the installed headers, the library
 # and pkg-config. The command is the one in the comment of each example.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # The examples as a user runs them: three singletons and a watcher. The singleton that acts is
 # killed. The next one is paused and resumed, and the one after it is stopped. Each time another
 # singleton goes on with a higher token. Two tokens are never in use at once. The watcher reports
@@ -51,8 +52,7 @@ done
 
 # A singleton that is killed cannot tell the others.
 read -r first killed <<<"$(newest)"
-kill -KILL "${pids[singleton-$killed]}"
-wait "${pids[singleton-$killed]}" 2>/dev/null || true
+crash "singleton-$killed"
 wait_for "another to act" acts_beyond "$first"
 [ "$(leader)" != "$killed" ] || fail "singleton $killed acts after it was killed"
 wait_for "the watcher to report $killed" saw "$killed .* failed"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # The table survives kill -9 of all three processes. Each line gets exactly one answer: a restart
 # repeats none, and a process that catches up by a snapshot omits none.
 set -eu
@@ -17,9 +18,7 @@ start_tables() {
 }
 kill_tables() {
 	for i; do
-		kill -9 "${pids[$i]}"
-		wait "${pids[$i]}" 2>/dev/null || true
-		unset "pids[$i]"
+		crash "$i"
 	done
 }
 # has I LINE: process I has printed the line.

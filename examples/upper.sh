@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # A file comes back exactly while an endless stream passes the same server. When the server dies,
 # the client of that stream reports that its output is incomplete.
 set -eu

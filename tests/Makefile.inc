@@ -4,19 +4,21 @@ AM_DEFAULT_SOURCE_EXT = .c
 LDADD = lib/libjsl-internal.la $(CHECK_LIBS)
 AM_CFLAGS += $(CHECK_CFLAGS)
 
-unit_tests =
-sim_tests =
-fuzz_tests =
-long_tests =
-style_tests =
-tree_tests =
-io_tests =
-integration_tests =
-EXTRA_DIST += tests/lib/npm.sh tests/lib/skip.h tests/timers.txt
+# These are built only for the runs that select them. Their helpers are in check_PROGRAMS.
+c_tests =
+EXTRA_PROGRAMS += $(c_tests)
+CLEANFILES += $(c_tests)
+unit_tests = $(filter tests/unit/%,$(c_tests))
+sim_tests = $(filter tests/sim/%,$(c_tests))
+
+# Scripts need no entry in a Makefile, because each declares its own tags.
+script_folders = examples tests/* tests/integration/* tests/lib/* tools/*
+EXTRA_DIST += $(wildcard $(foreach type,java mjs pml py sh,$(script_folders:%=$(srcdir)/%/*.$(type))))
+EXTRA_DIST += $(patsubst %/pom.xml,%,$(wildcard $(srcdir)/tests/apps/*/pom.xml)) tests/apps/lambdas
+EXTRA_DIST += tests/lib/skip.h tests/timers.txt tools/tree/checkstyle.xml tools/tree/javascript
 fake_clock = tests/lib/fake_clock.c tests/lib/fake_clock.h
 fake_agent = tests/lib/fake_agent.c tests/lib/fake_agent.h
 include $(srcdir)/tests/kubernetes/Makefile.inc
-include $(srcdir)/tests/lib/fixture/Makefile.inc
 
 if ENABLE_TESTS
 include $(srcdir)/tests/unit/Makefile.inc
@@ -24,13 +26,11 @@ include $(srcdir)/tests/sim/Makefile.inc
 include $(srcdir)/tests/io/Makefile.inc
 include $(srcdir)/tests/fuzz/Makefile.inc
 include $(srcdir)/tests/integration/Makefile.inc
-include $(srcdir)/tests/apps/Makefile.inc
 include $(srcdir)/tests/soak/Makefile.inc
-include $(srcdir)/tests/model/Makefile.inc
-include $(srcdir)/tools/tree/Makefile.inc
-check_PROGRAMS += $(unit_tests) $(sim_tests) $(io_tests)
+default_tests = tag:check
 # private: what a program is made of is still compiled by libtool.
-$(filter tests/%,$(check_PROGRAMS)): private LIBTOOL = $(SHELL) $(srcdir)/tests/lib/link.sh
+$(c_tests) $(filter tests/%,$(check_PROGRAMS)): \
+	private LIBTOOL = $(SHELL) $(srcdir)/tests/lib/link.sh
 endif
 
 if LACKS_CHECK
@@ -42,71 +42,32 @@ lacks-check:
 		'or install it and run configure again.' >&2; exit 1
 endif
 
-# make check starts them in this order: those that take long first.
-check_tests = $(integration_tests) $(io_tests) $(sim_tests) $(fuzz_tests) $(unit_tests) \
-	$(tree_tests)
-
-# The long tests that CI runs: these with sanitizers, beside those of make check,
-isolation_tests = \
-	tests/integration/api/profiles.py \
-	tests/integration/api/releases.py \
-	tests/integration/jars/hostile.sh \
-	tests/integration/outside/stranger.py \
-	tests/integration/servers/applications.py \
-	tests/integration/streams/stream_calls.py \
-	tests/integration/servers/hostile.sh \
-	tests/integration/services/service_streams.py \
-	tests/io/test_runner_hostile_handlers
-# and these without.
-system_tests = \
-	tests/apps/quick.sh \
-	tests/apps/smoke.sh \
-	tests/integration/reverse_proxies.py \
-	tests/integration/upgrade.sh \
-	tests/integration/api/domains_mixed.py \
-	tests/integration/api/many_websockets.py \
-	tests/integration/api/owners_mixed.sh \
-	tests/integration/api/profiles_mixed.py \
-	tests/integration/api/wake_mixed.py \
-	tests/integration/servers/rolling_restart.py \
-	tests/integration/services/service_failover.py \
-	tests/integration/streams/stream_faults.py \
-	tests/integration/streams/stream_mixed.py \
-	tests/integration/api/same_answers.py \
-	tests/integration/page/functions.sh \
-	tests/integration/page/student.sh
-
-# One at a time, after the others: these compare times that they measure, or run a slow kernel.
-# Hostile handlers have a low priority, and must reach their CPU limit before their time limit.
-# Spring Boot has that priority too, and must start within the default time limit.
-alone_tests = tests/apps/zero_downtime.py \
-	tests/io/test_failover tests/io/test_runner_hostile_handlers \
-	tests/integration/servers/hostile.sh \
-	tests/integration/cgroup_v2.sh tests/apps/quick.sh tests/apps/quiet.sh tests/apps/smoke.sh
-
+python_env = PYTHONPATH=$(abs_top_srcdir)/tests/lib PYTHONDONTWRITEBYTECODE=1
 test_env = JSL_BIN=$(abs_top_builddir)/bin JSL_SRC=$(abs_top_srcdir) \
 	JSL_BUILD=$(abs_top_builddir) CC='$(CC)' CXX='$(CXX)' $(python_env) \
 	JSL_CONFIG_DIR=/dev/null JSL_TOKEN=
 
-# make check TESTS='tests/unit/test_base ...' runs these only.
-check-local:
-	@tests='$(if $(filter command line,$(origin TESTS)),$(TESTS),$(check_tests))'; \
-	test -z "$$tests" || \
-		$(test_env) TEST_ALONE='$(alone_tests)' \
-		TEST_LISTED='$(check_tests) $(long_tests) $(style_tests)' \
-		$(srcdir)/tests/lib/run.sh $$tests
+# make check TESTS='PATTERN...' runs these tests only. With an empty TESTS it only builds all tests.
+testrun = set -f && $(test_env) $(PYTHON) -u -m testrun
+selection = $(if $(filter command line,$(origin TESTS)),$(TESTS),$(default_tests))
+test-programs:
+	@programs=$(if $(selection),$$($(testrun) programs $(selection)),'$(c_tests)') && \
+		$(MAKE) $(AM_MAKEFLAGS) all-am $(check_PROGRAMS) $$programs
+run-tests:
+	@$(if $(selection),$(testrun) run $(selection) $(never_run))
+check-local: test-programs
+	@$(MAKE) $(AM_MAKEFLAGS) run-tests
 simulators: $(sim_tests)
 check-long:
-	@$(MAKE) check TESTS='$(long_tests)'
+	@$(MAKE) check TESTS=tag:-check,-style
 check-sanitize:
-	@$(MAKE) check TESTS='$(isolation_tests) $(check_tests)'
+	@$(MAKE) check TESTS='tag:check,-plain tag:ci,-plain'
 check-system:
-	@$(MAKE) check TESTS='$(system_tests)'
+	@$(MAKE) check TESTS=tag:ci,plain
 check-apps: all
 	@$(test_env) $(srcdir)/tests/apps/compatibility.py $(APPS)
 	@$(if $(APPS),,$(test_env) $(srcdir)/tests/apps/jbang_source.py)
-CLEANFILES += tests/results* examples/*.log \
-	$(foreach kind,log end times,tests/*/*.$(kind) tests/*/*/*.$(kind) tools/*/*.$(kind))
+CLEANFILES += tests/failing tests/results* $(script_folders:%=%/*.log) tests/sim/*/*.log
 
 # Outside the condition: automake wants .PHONY to be there always or never.
 FUZZ_SECONDS = 3600
@@ -136,4 +97,4 @@ growth: all
 		$(srcdir)/tests/integration/growth.sh --jobs 10000
 include $(srcdir)/tools/release/Makefile.inc
 .PHONY: check-apps check-long check-sanitize check-system growth model mutants netns-long \
-	simulators soak soak-quiet
+	run-tests simulators soak soak-quiet test-programs

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: none
 """The compatibility suite: real frameworks and libraries behave on jsl as they do without it.
 
 Maven first builds the selected rows. Everything after that has loopback as its only network.

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: caddy chromium maven npm
 """Chromium uses examples/spring-boot on a custom domain, through Caddy with HTTPS.
 
 An API key owns the function, and all limits of the cluster have their defaults.

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: maven
 """//DEPS with the real Maven: a BOM, transitive libraries, an update and a wrong version."""
 
 import os

@@ -2,11 +2,9 @@
 """usage: maven.py PROJECT
 
 Builds a copy of a Maven project outside the source tree, and prints the directory of that copy.
-Builds are cached by the content of the project, in $JSL_APPS_CACHE or else in the build tree.
+Builds are cached by the content of the project, in $JSL_APPS_CACHE or else in the user's cache.
 """
 
-import fcntl
-import hashlib
 import os
 import shutil
 import subprocess
@@ -14,9 +12,10 @@ import sys
 from pathlib import Path
 from typing import Callable
 
-from fixture import BUILD, expect, skip
+import content_cache
+from fixture import expect, skip
 
-CACHE = Path(os.environ.get("JSL_APPS_CACHE") or BUILD / "tests/apps/cache").absolute()
+CACHE = Path(own).absolute() if (own := os.environ.get("JSL_APPS_CACHE")) else None
 COMMAND = ["mvn", "--batch-mode", "--quiet", "-Dquarkus.analytics.disabled=true", "package"]
 # A build is too short to profit from the optimizing compiler or from a parallel collector.
 JVM_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
@@ -46,18 +45,13 @@ def run_maven(directory: Path) -> None:
 
 def package(project: Path, build: Callable[[Path], None] = run_maven) -> Path:
     """Returns a built copy of the project, which the caller must not change."""
+    def fill(directory: Path) -> None:
+        write_sources(sources, directory)
+        build(directory)
+
     sources = read_sources(project)
-    digest = hashlib.sha256(repr((COMMAND, sources)).encode()).hexdigest()
-    built = CACHE / f"{project.name}-{digest[:16]}"
-    CACHE.mkdir(parents=True, exist_ok=True)
-    with (CACHE / f"{project.name}.lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not built.exists():
-            unfinished = CACHE / f"{project.name}.unfinished"
-            write_sources(sources, unfinished)
-            build(unfinished)
-            unfinished.rename(built)
-    return built
+    jdk = os.environ.get("JAVA_HOME") or os.path.realpath(shutil.which("javac") or "/")
+    return content_cache.built(project.name, (COMMAND, jdk, sources), fill, CACHE)
 
 
 if __name__ == "__main__":

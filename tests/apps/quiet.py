@@ -88,13 +88,13 @@ def find(pattern: str, page: str) -> str:
     return html.unescape(match[1])
 
 
-def log_in(notes: Site) -> None:
+def log_in(notes: Site, right_password: str) -> None:
     def attempt(password: str) -> str:
         return notes.submit("/login", "/login", username="user", password=password)
 
     same("the redirect before the login", "/login", notes.request("/", 302).split(";")[0])
     same("a wrong password", "/login?error", attempt("wrong"))
-    same("the login", "/?continue", attempt(os.environ["SPRING_SECURITY_USER_PASSWORD"]))
+    same("the login", "/?continue", attempt(right_password))
 
 
 def write_note(notes: Site, number: int) -> None:
@@ -109,7 +109,7 @@ def write_note(notes: Site, number: int) -> None:
 def main(address: str, minutes: int) -> None:
     api, notes, counter = Site(address), Site(address, "notes"), Site(address, "counter")
     functions = [Instances(api, "notes"), Instances(api, "counter")]
-    log_in(notes)
+    log_in(notes, os.environ["SPRING_SECURITY_USER_PASSWORD"])
     session = notes.cookies["JSESSIONID"]
     began = time.monotonic()
     for number, pause_s in enumerate(itertools.cycle(PAUSES_S), start=1):

@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-quiet alone
+# test-needs: maven
 # usage: quiet.sh [MINUTES]
 # The quiet soak: examples/spring-boot and a Lambda zip get light traffic on three peers, with
 # default settings and without faults. quiet.py has the checks. The default of 12 minutes is longer
@@ -7,7 +9,6 @@
 apps=$(dirname "$0")
 # shellcheck source=tests/integration/cluster.sh
 . "$apps/../integration/cluster.sh"
-command -v mvn >/dev/null || skip "maven is not installed"
 
 minutes=${1:-12}
 [[ $minutes =~ ^[1-9][0-9]*$ ]] || fail "MINUTES must be a positive integer, not '$minutes'"
@@ -32,5 +33,3 @@ if ! python3 -Bu "$apps/quiet.py" "$http" "$minutes"; then
 	for function in notes counter; do "$JSL_BIN/jsl-client" logs $function | tail -n 20; done
 	fail "quiet.py"
 fi
-peers_stop
-node_kill gateway TERM

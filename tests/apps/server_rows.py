@@ -9,10 +9,11 @@ import subprocess
 import time
 import urllib.parse
 
+import quiet
 from comparison import Commands, Hibernating, Side, compared
 from fixture import SOURCE, expect, same, wait_for
 from fixture.jdks import java_version
-from harness import APPS
+from harness import APPS, Row, Run
 from stream_rows import default_streams
 
 # Large enough for the frameworks to store it in a file, and within their default limits.
@@ -87,6 +88,17 @@ def spring_mvc(side: Side) -> None:
     side.request(401, "GET", "/actuator/metrics", Accept="application/json")
 
 
+def spring_example(run: Run) -> None:
+    """The first rounds of the quiet soak, with the example's embedded database."""
+    run.shell(f"SPRING_SECURITY_USER_PASSWORD={PASSWORD} jsl-client deploy example target/notes.jar"
+              " --server --env SPRING_SECURITY_USER_PASSWORD")
+    notes = quiet.Site(run.api.address, "example")
+    quiet.log_in(notes, PASSWORD)
+    for number in 1, 2, 3:
+        quiet.write_note(notes, number)
+    quiet.Instances(quiet.Site(run.api.address), "example").check()
+
+
 def spring_webflux(side: Side) -> None:
     side.varying += [r'"requestId":"[^"]*"', r"(?<=epoll-)\d+"]
     common_routes(side)
@@ -134,6 +146,7 @@ def wiremock(side: Side) -> None:
 
 
 ROWS = [
+    Row("spring-example", SOURCE / "examples/spring-boot", spring_example, quick=True),
     compared("spring-mvc", SOURCE / "examples/spring-boot", spring_mvc, Commands(
         java="java -jar target/notes.jar",
         deploy="jsl-client deploy notes target/notes.jar --server --min-instances 1"

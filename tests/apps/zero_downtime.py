@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps alone
+# test-needs: maven postgresql
 """examples/spring-boot serves a logged-in user through every kind of release, on three peers.
 
 It gets 50 requests a second, of which every fifth adds a note to PostgreSQL. No request may fail or

@@ -51,11 +51,10 @@ fuzz_targets = \
 	%D%/fuzz_tests \
 	%D%/fuzz_transfer \
 	%D%/fuzz_voters
-check_PROGRAMS += $(fuzz_targets)
-EXTRA_DIST += %D%/fuzz.h %D%/round_trip.h %D%/run.sh %D%/corpus
+c_tests += $(fuzz_targets)
+EXTRA_DIST += %D%/fuzz.h %D%/round_trip.h %D%/corpus
 # The agent is Java, and has a fuzzer of its own.
-long_tests += %D%/agent.sh
-EXTRA_DIST += %D%/agent.sh %D%/agent
+EXTRA_DIST += %D%/agent
 
 fuzz_rows = %D%/rows.c %D%/rows.h
 fuzz_leader = %D%/store_leader.c %D%/store_leader.h
@@ -66,10 +65,10 @@ if ENABLE_FUZZ
 fuzz_ldflags = -fsanitize=fuzzer
 fuzz_rows += %D%/mutate_rows.c
 fuzz_replay =
+never_run = --without %D%/fuzz_
 else
 fuzz_ldflags =
 fuzz_replay = %D%/replay.c
-fuzz_tests += $(fuzz_targets)
 endif
 
 $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-models
 # agent.sh [TARGET SECONDS FINDING]: fuzzes a parser of the agent for so many seconds of CPU time,
 # and writes a failing input to the file FINDING. Without arguments, each target gets the same
 # inputs in each run. See agent/fuzz/Fuzzer.java.

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: none
 # make fuzz [FUZZ_SECONDS=3600] [FUZZ_TARGETS='conf store']: builds the targets with libFuzzer, ASan
 # and UBSan, and runs them one after the other. They share the seconds equally. Any finding is a
 # failure. FUZZ_CC names the compiler. A target without a C file is one of the agent (agent.sh).

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # jsl-client attack prints a row for each hostile program, and one for its run as a handler. Its
 # exit status is 1 if one of them does not end as it has to. This test sends a few;
 # tests/io/test_runner_hostile* run them all.

@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-runner alone
+# test-needs: ext4 tests/io/test_runner_cgroup tests/io/test_runner_instance_idle uml
 # Control groups of version 2, also on a machine that has version 1. The test starts a kernel that
 # runs as a process (user-mode-linux). This kernel can read the files of the machine, but not
 # write them, so it gets a small disk for the images of sleeping instances. Without user-mode-linux
@@ -9,10 +11,6 @@ WAIT_S=900
 # ---- outside: start the kernel, with this file as its first process
 
 outside() {
-	command -v linux.uml >/dev/null || {
-		echo "SKIPPED: user-mode-linux is not installed"
-		exit 77
-	}
 	if grep -q '^JSL_SANITIZE = .*-fsanitize' "${JSL_BUILD:?}/Makefile"; then
 		echo "SKIPPED: sanitizers need more of a kernel"
 		exit 77

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # jsl-client against a fake gateway that gives the answers of this test: the requests, the output
 # on stdout and stderr, and every exit code.
 set -eu

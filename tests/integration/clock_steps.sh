@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 # The wall clock of every node jumps a day ahead, then two days back, while programs run. No node
 # is suspected, the leader stays, and each program is answered after one run. A node that restarts
 # while the clock is behind is not mistaken for its former life (G1).

@@ -1,53 +1,23 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # shellcheck shell=bash
 # Functions that run real clusters for the integration tests: `. cluster.sh`, then cluster_init N,
-# peer_start I, gateway_start, and the waits. At exit, every process that was started here is
-# stopped by its pid. Every wait has a time limit and polls for its event.
+# peer_start I, gateway_start, and the waits. Every wait has a time limit and polls for its event.
+# New cluster tests use tests/lib/fixture instead.
 set -eu
 
 [ -n "${JSL_BIN:-}" ] || { echo "JSL_BIN is not set"; exit 1; }
 . "$(dirname "${BASH_SOURCE[0]}")/needs.sh"
 
-WAIT_S=${JSL_TEST_WAIT_S:-120}
 GATEWAY_ID=100
 dir=$(mktemp -d "${TMPDIR:-/tmp}/jsl-test.XXXXXX")
 chmod 711 "$dir" # under root, another user runs the programs and must reach their files
-declare -A pids=()
-
-fail() {
-	echo "FAILED: $*" >&2
-	for log in "$dir"/*.out; do
-		[ -f "$log" ] && { echo "--- $log"; tail -n 30 "$log"; } >&2
-	done
-	exit 1
-}
-
-at_exit() {
-	local rc=$? pid
-	for pid in "${pids[@]}"; do
-		kill -KILL "$pid" 2>/dev/null || true
-	done
-	wait
-	[ "$rc" = 0 ] && rm -rf "$dir"
-	exit "$rc"
-}
-trap at_exit EXIT
-trap 'exit 130' INT TERM
+# shellcheck source=tests/lib/processes.sh
+. "$(dirname "${BASH_SOURCE[0]}")/../lib/processes.sh"
 
 # Each script has its own loopback address, made from its process id. So the ports of other tests
 # are never in the way.
 here=127.$((65 + ($$ >> 16))).$(($$ >> 8 & 255)).$(($$ & 255))
 port_base=$((20000 + $$ % 120 * 100))
-
-# wait_for TEXT COMMAND...: waits until the command succeeds.
-wait_for() {
-	local what=$1 end=$((SECONDS + WAIT_S))
-	shift
-	until "$@"; do
-		[ $SECONDS -lt $end ] || fail "waited $WAIT_S s for $what"
-		sleep 0.05
-	done
-}
 
 # copy_helpers: for isolation = none. The user of the jobs may not reach the build tree.
 copy_helpers() {
@@ -114,12 +84,7 @@ cluster_elect_highest() {
 peer_http() { echo "http://$here:$((port_base + $1 * 10 + 3))"; }
 
 # start NAME PROGRAM ARGS...: starts the program in the background, with its output in NAME.out.
-start() {
-	local name=$1
-	shift
-	"$@" </dev/null >>"$dir/$name.out" 2>&1 &
-	pids[$name]=$!
-}
+start() { spawn "$@"; }
 
 peer_start() {
 	start "peer-$1" "$JSL_BIN/jsl-peer" --config "$conf" --id "$1" --data-dir "$dir/data" \
@@ -145,11 +110,7 @@ cluster_start_with_second_gateway() {
 }
 
 # node_kill NAME [SIGNAL]: sends the signal (KILL), and waits for the end of the node.
-node_kill() {
-	kill "-${2:-KILL}" "${pids[$1]}"
-	wait "${pids[$1]}" || true
-	unset "pids[$1]"
-}
+node_kill() { end_processes "${2:-KILL}" "$1" || exit 1; }
 
 # peers_stop: stops all running peers. At their end they write what their logs still buffer.
 peers_stop() {

@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 # Programs that were compiled against another version of libjsl run with this one, without
 # being compiled again:
 #  - The examples and compiled.c, compiled against each released version, run with this library.

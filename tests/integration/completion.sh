@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 # Completion for bash offers exactly the long options that --help of a program names, files after
 # the options that take one, and the commands and source files of jsl-client.
 set -eu

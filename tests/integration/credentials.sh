@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # A credential in the wrong place never appears in an error message.
 . "$(dirname "$0")/cluster.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The first step of demo.sh, in a copy with an apt, a sudo and a make of its own. It installs no
 # test tools, keeps the output of the build off the screen, and shows the end of a failed build.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check smoke
 # jsl-gateway --dev: a whole cluster in one process, without a configuration.
 . "$(dirname "$0")/cluster.sh"
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check smoke
 """jsl-gateway --dev --data-dir keeps its data, and touches no directory of others."""
 
 import subprocess

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # Runs very many jobs from two senders. Afterwards the peer and the gateway have as many
 # descriptors, processes and files as after the first jobs, and hardly more memory. The number of
 # control groups is printed.

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # The HTTP interface of the gateway and of the peers, row by row: paths, methods, types, access,
 # sizes, framing, limits, the bounds of the queue and the cache, with and without a leader.
 # `http_rows.sh --show` prints the rows.

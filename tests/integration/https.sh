@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # HTTPS at the gateway, with curl and with jsl-client; a new certificate after SIGHUP; and the error
 # messages for certificates that cannot be used.
 . "$(dirname "$0")/cluster.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 # The instances of handlers on real peers: they scale to zero, keep a minimum, make room for each
 # other, report failed starts, finish their calls when a worker stops, and need no leader.
 . "$(dirname "$0")/cluster.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-runner
 # Programs beside `java FILE`: jsl-client prints the same output and ends with the same exit code. It
 # uses the newest JDK of this machine. A row names the first version of Java that runs its program.
 . "$(dirname "$0")/cluster.sh"

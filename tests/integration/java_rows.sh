@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # Java programs and their answers, row by row: entry points, failures and limits, each as text and
 # as JSON. `java_rows.sh --show` prints the rows.
 . "$(dirname "$0")/rows.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-runner
 # Programs that look at their surroundings, beside `javac -d ../classes` and
 # `java -cp ../classes:.:JAR`, with each JDK of this machine. A program prints the same with jsl, or
 # it prints something else and has a row in doc/reference/java-runtime.md.

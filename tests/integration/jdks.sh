@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-runner
 # Several JDKs. A request chooses one by its name, and answers are cached for each of them. A
 # request for a JDK that some workers lack is refused.
 . "$(dirname "$0")/cluster.sh"

@@ -38,9 +38,7 @@ nodes_start() {
 
 # nodes_crash NAME...: kills these nodes at the same moment, and starts them again.
 nodes_crash() {
-	local name
-	for name; do kill -KILL "${pids[$name]}" || fail "$name has ended by itself"; done
-	for name; do wait "${pids[$name]}" 2>/dev/null || true; done
+	crash "$@"
 	nodes_start "$@"
 }
 

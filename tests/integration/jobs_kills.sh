@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # Stored jobs while gateways, leaders, workers and at last all nodes are killed. Each kill comes in
 # the middle of a batch of submissions, while earlier jobs run. Every job ends with its own right
 # result, that result never changes, and GET /jobs?since= lists the job once.

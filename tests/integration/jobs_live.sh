@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # Live output across kills. A reader gets exactly what the program wrote, while its gateway is killed
 # twice and the leader once. After the death of the worker the output starts again. A job with cases
 # reports each case once across the death of the leader.

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # S31: jobs fail while the leader is killed, and then all nodes. Each failed run uses one retry, and
 # no pause ends early. Lambda's Event gets two retries unless its function says otherwise, and a
 # handler's 503 gets one.

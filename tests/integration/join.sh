@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # Workers without a vote that are not in the configuration. They find the cluster by gossip and get
 # jobs. If one is killed, the cluster notices, and it can come back. No other process can take the
 # id of a live node.

@@ -20,9 +20,7 @@ start() {
 }
 stop() {
 	[ -n "${pids[$1]:-}" ] || return 0
-	kill -9 "${pids[$1]}" 2>/dev/null || true
-	wait "${pids[$1]}" 2>/dev/null || true
-	unset "pids[$1]"
+	crash "$1"
 }
 stop_all() {
 	local i

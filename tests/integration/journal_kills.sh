@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # Voters that append to a journal all the time are killed, stopped and started again. Now and then
 # all are killed at once, and now and then one loses its directory. Afterwards all must have the
 # same entries in the same order, and every entry that was answered.

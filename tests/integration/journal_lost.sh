@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # The disks of two of three voters have lost entries. What was answered may be gone, so the journal
 # stays shut and the voters say why. One of the two is started with the loss accepted: then the others
 # have enough, and here nothing that was answered is missing.

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # Two of three voters have new disks, so they look like a new cluster. Nothing that the third one has
 # is lost without a word: the journal stays shut until a person accepts the loss, and every
 # voter is there (L30). A voter that is gone needs an empty successor, and its old disk then stops.

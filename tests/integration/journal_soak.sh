@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-soak
 # Five voters, each on a network and a disk of its own, append to a journal all the time. Meanwhile
 # they are killed, stopped and cut off, their disks fill up or are lost, and two voters are replaced
 # for ever. Afterwards all must have the same entries in the same order, and every entry that was
@@ -28,17 +29,23 @@ VOTERS=5 REPLACED=2 DISK_MB=400
 echo "seed $seed"
 RANDOM=$seed
 
-disks_remove() {
+clean_up() {
 	local disk
 	for disk in "$dir"/peer-*; do umount -l "$disk" 2>/dev/null || true; done
+	netns_remove
 }
-trap 'rc=$?; disks_remove; netns_clean $rc && at_exit || at_exit' EXIT
 
 # ---- the voters; `now` has their numbers
 
 now=()
 # A voter whose disk is full does not start. As systemd would, the test starts it again later.
-runs() { [ -n "${pids[voter-$1]:-}" ] && kill -0 "${pids[voter-$1]}" 2>/dev/null; }
+runs() {
+	[ -n "${pids[voter-$1]:-}" ] || return 1
+	has_exited "voter-$1" || return 0
+	reap "voter-$1"
+	same "the exit status of voter $1" 1 "$exit_status"
+	return 1
+}
 voter_start() {
 	! runs "$1" || return 0
 	start "voter-$1" ip netns exec "$space-$1" "$JSL_BUILD/tests/integration/journal_voter" \

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check smoke
 # kill -9 of the leader with three jobs in flight. The jobs go on, and their first runs give the
 # answers (Q2: JSL-Attempts 1). The next highest id leads.
 . "$(dirname "$0")/cluster.sh"

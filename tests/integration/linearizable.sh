@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # Three voters and two nodes without a vote write and read, while they are killed and stopped. The
 # history of all their operations must be linearizable (J7). `linearizable.sh ROUNDS` runs longer.
 set -eu

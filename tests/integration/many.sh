@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # A hundred different programs at once: each gets its own answer. Six equal programs at once: one
 # runs, and the others share its answer. A program that comes before the first leader is not lost.
 . "$(dirname "$0")/cluster.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # The configuration gives nodes by the name of this host, and one of them listens at all addresses.
 # They form a cluster and run a program.
 . "$(dirname "$0")/cluster.sh"

@@ -19,15 +19,13 @@ space=jsl-$$
 n_peers=0 n_nodes=0 leader=0 epoch=0
 t0=$EPOCHREALTIME t0_boot=0
 
-# netns_clean STATUS: removes the namespaces, and returns STATUS.
-netns_clean() {
+netns_remove() {
 	local i
 	for ((i = 1; i <= n_nodes; i++)); do
 		ip netns del "$space-$i" 2>/dev/null || true
 	done
-	return "$1"
 }
-trap 'netns_clean $? && at_exit || at_exit' EXIT
+clean_up() { netns_remove; }
 
 in_space() { ip netns exec "$space-$1" "${@:2}"; }
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # Peers that lose their leader, their network or their processor time. Each fault lasts for a stated
 # time. Then all peers agree on one leader again by themselves, and two peers never led at once.
 # With --long there is also a pause of 10 s.

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # Five peers, of which the leader and another one are cut off from the rest. The other three elect a
 # leader. Each side declares the other one failed, and then the cut lasts for 5 s more. With --long
 # it lasts for 60 s more, which is longer than dead nodes are listed. After the cut all peers agree

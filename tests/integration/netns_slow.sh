@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # A round trip takes longer than the default lease. A cluster with the default settings still ends a
 # stored job (R18), and two peers never lead at once.
 . "$(dirname "$0")/netns.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 # A function reaches no port of its own cluster, even if the operator lists it (W12). The test has a
 # network namespace of its own, so every port of localhost is one of its servers.
 if [ "${1:-}" != --inside ]; then

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # Messages of the daemons to a service manager (Type=notify): READY=1 once they serve and not
 # before, and STOPPING=1 when they are asked to stop. The socket has a path or an abstract name.
 . "$(dirname "$0")/cluster.sh"

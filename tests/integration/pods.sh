@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # deploy/jsl-node.sh without Kubernetes. Each pod is a loopback address, and a private /etc/hosts has
 # the names.
 #  - Nodes that start before the names are known find each other, and become ready.
@@ -38,7 +39,7 @@ end_pods() {
 		! kill -0 "$pid" 2>/dev/null || kill -KILL "$(node_of "$pid")"
 	done
 }
-trap 'rc=$?; set +e; end_pods; (exit $rc); at_exit' EXIT
+trap 'rc=$?; set +e; [ $rc = 0 ] || end_pods; (exit $rc); at_exit' EXIT
 
 mkdir "$secrets" "$slow"
 export PATH=$JSL_BIN:$PATH
@@ -169,6 +170,7 @@ for i in 1 2 3; do node_kill pod-$i TERM; done
 rm -r "$dir"/pod-[123]
 pod peer 1 12 --restore "$dir/backup"
 wait "${pids[pod-1]}" || fail "the pod that restores ended with $?"
+unset "pids[pod-1]"
 for i in 1 2 3; do pod peer $i "${at[$i]##*.}"; done
 all_ready "after the restore"
 wait_for "the key of the backup" ask -o /dev/null "$url/keys/without-1"

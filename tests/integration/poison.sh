@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # A program whose worker dies while it runs is given up after two deaths (Q6). Its answer names both
 # workers. Here the test kills them. The programs that are sent next get their answers.
 . "$(dirname "$0")/cluster.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # Wrong options, configurations, secrets and data directories. The programs report each error in one
 # line that says where it is, and end with the right exit status.
 . "$(dirname "$0")/cluster.sh"

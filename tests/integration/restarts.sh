@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 # The units restart a daemon after a temporary failure, but not after one that needs an operator.
 # The test compares real exit statuses with the settings of the units.
 . "$(dirname "$0")/cluster.sh"
@@ -17,7 +18,6 @@ status_of() {
 	echo $status
 }
 
-has_exited() { ! kill -0 "${pids[$1]}" 2>/dev/null; }
 
 # expect_restart PROGRAM NODE REASON: the node has exited for this reason, and would be restarted.
 expect_restart() {

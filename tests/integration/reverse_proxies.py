@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
+# test-needs: caddy nginx
 """A gateway behind Caddy and nginx, with deploy/Caddyfile and deploy/nginx.conf."""
 
 import re

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # The events of /compileandrun across failures. The death of the leader does not show in them. After
 # the death of the worker the output starts again. A gateway that stops finishes the stream.
 # shellcheck source=tests/integration/jobs_cluster.sh
@@ -62,3 +63,5 @@ is_closed() { ! curl -s -m 5 -o /dev/null "$url/healthz"; }
 wait_for "the gateway to stop listening" is_closed
 step drain 2 2
 finish drain "stdout 1 stderr 2 stdout 3"
+reap gateway-100
+same "the exit status of the gateway" 0 "$exit_status"

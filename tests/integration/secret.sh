@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # A cluster with a secret. It runs programs, and takes a new secret without a restart. Nodes without
 # the secret cannot join. A node with the secret cannot take the id of a live node.
 . "$(dirname "$0")/cluster.sh"

@@ -1,10 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
+# test-needs: strace
 # Each sync takes longer than the default lease. A new cluster with the default settings still ends a
 # stored job, and its next leader does so, too (R18).
 . "$(dirname "$0")/cluster.sh"
 
-command -v strace >/dev/null || skip "strace is not installed"
 SYNC_US=800000
 
 cluster_init 3 'runner { slots = 1 archive = false }'

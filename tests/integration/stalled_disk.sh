@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # A disk that stalls costs no leadership, and delays no election. The process that writes for a voter
 # is stopped, as if the disk did not answer. First that of the leader: it leads on, and entries are
 # still answered. Then that of another voter, while the leader is killed.

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # Leaders are paused again and again, as on a machine that stalls. The next leader stretches its lease,
 # and its log and /health say so (R18). With lease-ms in the configuration the lease stays as it is.
 . "$(dirname "$0")/cluster.sh"

@@ -1,15 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
+# test-needs: git
 # A rolling upgrade. Three peers and two gateways with a secret run the previous version (NEWS names
 # it). This version replaces them one by one while clients send programs without a pause. Then one
 # peer goes back to the previous version, and to this one again. Each request gets its own right
 # answer at the first attempt, the epoch never goes down, and no node refuses a message because of
 # its version or its form. tests/integration/recipes/upgrades.py does the same for the store.
 
-if grep -q '^JSL_SANITIZE = .*-fsanitize' "${JSL_BUILD:?}/Makefile"; then
-	echo "SKIPPED: programs without sanitizers are enough here"
-	exit 77
-fi
 old=$("${JSL_SRC:?}/tools/release/previous.sh")/bin || exit
 # shellcheck source=tests/integration/cluster.sh
 . "$(dirname "$0")/cluster.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # A cluster of three voters gets two more, first in the wrong way. Peer 1 is restarted with the new
 # list, is refused, and its directory is deleted. With the new voters it would be a majority of
 # the new list, but they give way to the old leader (R14). Then all voters move to the new list,

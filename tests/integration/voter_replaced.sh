@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # A voter of a cluster is gone for ever. An operator removes it, and gives its vote to a peer that has
 # joined without one. The configuration still names the old voter. After all nodes were killed, the
 # new voter counts, and the old one, when it comes back, does not.

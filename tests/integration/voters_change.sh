@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # All voters of a cluster are replaced one after the other, while they append to their journal. Each
 # dies for ever, then a new node takes its place. Then all are killed, and the new voters go on,
 # though the configuration names the old ones. Nothing that was answered is missing.

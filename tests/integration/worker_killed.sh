@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check smoke
 # kill -9 of a worker with jobs in flight. Its jobs run again on another worker (Q6), and all jobs
 # are answered.
 . "$(dirname "$0")/cluster.sh"

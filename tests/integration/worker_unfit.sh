@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-cluster
 # A worker whose sandbox breaks leaves the jobs to the other workers. Once its sandbox works again,
 # it gets jobs again. If all sandboxes are broken, the answer to each job says why (Q12).
 . "$(dirname "$0")/cluster.sh"

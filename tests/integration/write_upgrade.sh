@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 # examples/table.c of 0.2 appends, and that of this version writes (L39). While a voter runs 0.2, a
 # write gets a clear error, and an upgraded voter can go back. Then all are upgraded, and the table
 # goes on. JSL_PREVIOUS and JSL_PREVIOUS_SRC may name an existing build of 0.2 and its source.

@@ -1,5 +1,5 @@
 # On a real event loop, loopback only.
-io_tests += \
+c_tests += \
 	%D%/test_busy_poll \
 	%D%/test_failover \
 	%D%/test_journal_disk \
@@ -40,7 +40,7 @@ EXTRA_DIST += %D%/free_addr.h %D%/loop.h %D%/node_ends.h %D%/remove_dir.h \
 %C%_test_node_snapshot_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc
 %C%_test_node_streams_SOURCES = %D%/test_node_streams.c $(stream_ends)
 %C%_test_node_work_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=jsl_io_busy_poll_heard
-io_tests += %D%/test_http %D%/test_monitoring %D%/test_http_slow %D%/test_http_smuggle \
+c_tests += %D%/test_http %D%/test_monitoring %D%/test_http_slow %D%/test_http_smuggle \
 	%D%/test_http_pump %D%/test_http_stream %D%/test_https %D%/test_notify
 EXTRA_DIST += %D%/http_client.h %D%/http_server.h
 %C%_test_http_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
@@ -58,21 +58,21 @@ EXTRA_DIST += %D%/http_client.h %D%/http_server.h
 %C%_test_http_stream_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_http_smuggle_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
 %C%_test_http_smuggle_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
-io_tests += %D%/test_gateway %D%/test_gateway_flight %D%/test_gateway_idempotency \
+c_tests += %D%/test_gateway %D%/test_gateway_flight %D%/test_gateway_idempotency \
 	%D%/test_gateway_request %D%/test_gateway_voters
-io_tests += %D%/test_backup_route %D%/test_exchange %D%/test_health %D%/test_run
+c_tests += %D%/test_backup_route %D%/test_exchange %D%/test_health %D%/test_run
 EXTRA_DIST += %D%/fake_cluster.h %D%/gateway_fixture.h %D%/scripted_leader.h
 %C%_test_backup_route_SOURCES = %D%/test_backup_route.c $(fake_clock)
 %C%_test_backup_route_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_exchange_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
-io_tests += %D%/test_function_logs
+c_tests += %D%/test_function_logs
 %C%_test_function_logs_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_function_logs_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=write,--wrap=jsl_disk_measure_dir
-io_tests += %D%/test_disk
+c_tests += %D%/test_disk
 %C%_test_disk_LDADD = lib/app/disk/libjsl-disk.la $(LDADD)
 %C%_test_disk_LDFLAGS = $(AM_LDFLAGS) \
 	-Wl,--wrap=fsync,--wrap=rename,--wrap=sync_file_range
-io_tests += %D%/test_node_ports %D%/test_relay_copy %D%/test_relay_dial %D%/test_relay_service
+c_tests += %D%/test_node_ports %D%/test_relay_copy %D%/test_relay_dial %D%/test_relay_service
 %C%_test_node_ports_LDADD = lib/app/peer/libjsl-peer.la lib/app/daemon/libjsl-daemon.la $(LDADD)
 relay_fixture = %D%/relay_fixture.c %D%/relay_fixture.h
 relay_ldflags = $(AM_LDFLAGS) -Wl,--wrap=epoll_ctl,--wrap=event_add
@@ -82,12 +82,12 @@ relay_ldflags = $(AM_LDFLAGS) -Wl,--wrap=epoll_ctl,--wrap=event_add
 %C%_test_relay_dial_LDFLAGS = $(relay_ldflags)
 %C%_test_relay_service_SOURCES = %D%/test_relay_service.c $(relay_fixture)
 %C%_test_relay_service_LDFLAGS = $(relay_ldflags)
-io_tests += %D%/test_neighbours
-io_tests += %D%/test_invoker
+c_tests += %D%/test_neighbours
+c_tests += %D%/test_invoker
 %C%_test_invoker_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_neighbours_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_run_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
-io_tests += %D%/test_run_events
+c_tests += %D%/test_run_events
 %C%_test_run_events_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_health_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_gateway_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
@@ -102,7 +102,7 @@ io_tests += %D%/test_run_events
 %C%_test_gateway_voters_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 runner_fixture = %D%/runner_fixture.c %D%/runner_fixture.h
 runner_processes = $(runner_fixture) %D%/processes.h
-io_tests += %D%/test_runner %D%/test_runner_again %D%/test_runner_apparmor \
+c_tests += %D%/test_runner %D%/test_runner_again %D%/test_runner_apparmor \
 	%D%/test_runner_box \
 	%D%/test_runner_calls %D%/test_runner_cgroup %D%/test_runner_denied \
 	%D%/test_runner_fit \
@@ -110,17 +110,14 @@ io_tests += %D%/test_runner %D%/test_runner_again %D%/test_runner_apparmor \
 	%D%/test_runner_killed %D%/test_runner_left %D%/test_runner_life \
 	%D%/test_runner_limits \
 	%D%/test_runner_starved
-# Class archives, and settings that most installations leave alone: these start many JVMs, which takes
-# minutes beside other tests.
-io_long = %D%/test_runner_archive %D%/test_runner_archive_bad \
+# Class archives, and settings that most installations leave alone.
+c_tests += %D%/test_runner_archive %D%/test_runner_archive_bad \
 	%D%/test_runner_archive_more %D%/test_runner_classpath %D%/test_runner_jdks \
 	%D%/test_runner_collect \
 	%D%/test_runner_data \
 	%D%/test_runner_hostile_handlers \
 	%D%/test_runner_instance_idle %D%/test_runner_instance_limits \
 	%D%/test_runner_preview %D%/test_runner_stacks %D%/test_runner_upgrade
-check_PROGRAMS += $(io_long)
-long_tests += $(io_long)
 %C%_test_runner_SOURCES = %D%/test_runner.c $(runner_fixture)
 %C%_test_runner_again_SOURCES = %D%/test_runner_again.c $(runner_fixture)
 %C%_test_runner_apparmor_SOURCES = %D%/test_runner_apparmor.c %D%/copies.h \
@@ -157,38 +154,38 @@ check_PROGRAMS += %D%/calls
 %C%_test_runner_upgrade_SOURCES = %D%/test_runner_upgrade.c \
 	%D%/archive_place.h %D%/copies.h $(runner_processes)
 # Files between nodes, and the cache of a worker.
-io_tests += %D%/test_transfer
+c_tests += %D%/test_transfer
 %C%_test_transfer_SOURCES = %D%/test_transfer.c %D%/transfer_world.c %D%/transfer_world.h \
 	$(fake_clock)
 %C%_test_transfer_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 # What programs get from the configuration and from the machine.
-io_tests += %D%/test_runner_home
+c_tests += %D%/test_runner_home
 %C%_test_runner_classpath_SOURCES = %D%/test_runner_classpath.c $(runner_fixture)
 %C%_test_runner_home_SOURCES = %D%/test_runner_home.c $(runner_fixture)
 %C%_test_runner_preview_SOURCES = %D%/test_runner_preview.c $(runner_fixture)
 %C%_test_runner_stacks_SOURCES = %D%/test_runner_stacks.c $(runner_fixture)
 # The main class, files, compiling alone, and live output.
 instance_fixture = %D%/instance_fixture.c %D%/instance_fixture.h $(runner_processes)
-io_tests += %D%/test_runner_instance
+c_tests += %D%/test_runner_instance
 %C%_test_runner_instance_SOURCES = %D%/test_runner_instance.c $(instance_fixture)
 %C%_test_runner_instance_idle_SOURCES = %D%/test_runner_instance_idle.c $(instance_fixture)
 %C%_test_runner_instance_limits_SOURCES = %D%/test_runner_instance_limits.c \
 	$(instance_fixture)
-io_long += %D%/test_runner_instance_life %D%/test_runner_servers
+c_tests += %D%/test_runner_instance_life %D%/test_runner_servers
 %C%_test_runner_instance_life_SOURCES = %D%/test_runner_instance_life.c $(instance_fixture)
 %C%_test_runner_servers_SOURCES = %D%/test_runner_servers.c $(instance_fixture)
-io_long += %D%/test_runner_sleep
+c_tests += %D%/test_runner_sleep
 %C%_test_runner_sleep_SOURCES = %D%/test_runner_sleep.c $(instance_fixture) $(fake_clock)
-io_long += %D%/test_runner_streaming
+c_tests += %D%/test_runner_streaming
 %C%_test_runner_streaming_SOURCES = %D%/test_runner_streaming.c $(instance_fixture)
-io_tests += %D%/test_runner_uptime
+c_tests += %D%/test_runner_uptime
 %C%_test_runner_uptime_SOURCES = %D%/test_runner_uptime.c $(instance_fixture) $(fake_clock)
-io_tests += %D%/test_runner_image
+c_tests += %D%/test_runner_image
 %C%_test_runner_image_SOURCES = %D%/test_runner_image.c $(fake_clock)
-io_tests += %D%/test_runner_owner
+c_tests += %D%/test_runner_owner
 %C%_test_runner_owner_SOURCES = %D%/test_runner_owner.c $(instance_fixture) $(fake_clock)
 # Timeouts of a minute or longer; tests/timers.txt lists them.
-io_tests += %D%/test_files_log %D%/test_gateway_timeouts %D%/test_runner_timeouts %D%/test_timer
+c_tests += %D%/test_files_log %D%/test_gateway_timeouts %D%/test_runner_timeouts %D%/test_timer
 %C%_test_files_log_SOURCES = %D%/test_files_log.c $(fake_clock)
 %C%_test_files_log_LDADD = lib/app/peer/libjsl-peer.la $(LDADD)
 %C%_test_gateway_timeouts_SOURCES = %D%/test_gateway_timeouts.c %D%/transfer_world.c $(fake_clock)
@@ -196,12 +193,12 @@ io_tests += %D%/test_files_log %D%/test_gateway_timeouts %D%/test_runner_timeout
 %C%_test_runner_timeouts_SOURCES = %D%/test_runner_timeouts.c $(instance_fixture) $(fake_clock)
 %C%_test_timer_SOURCES = %D%/test_timer.c $(fake_clock)
 
-io_tests += %D%/test_runner_live %D%/test_runner_spec
+c_tests += %D%/test_runner_live %D%/test_runner_spec
 %C%_test_runner_live_SOURCES = %D%/test_runner_live.c $(runner_processes)
 %C%_test_runner_collect_SOURCES = %D%/test_runner_collect.c $(runner_processes)
 %C%_test_runner_data_SOURCES = %D%/test_runner_data.c $(runner_processes)
 %C%_test_runner_spec_SOURCES = %D%/test_runner_spec.c $(runner_processes)
-io_long += %D%/test_runner_twin
+c_tests += %D%/test_runner_twin
 %C%_test_runner_twin_SOURCES = %D%/test_runner_twin.c $(instance_fixture)
 # JVMs load it in place of jsl-twin.so. The twin's stack is too small for lazy binding.
 check_PROGRAMS += %D%/bad_twin.so
@@ -210,14 +207,14 @@ check_PROGRAMS += %D%/bad_twin.so
 %C%_bad_twin_so_LDADD =
 %C%_bad_twin_so_LINK = $(lib_runner_jsl_twin_so_LINK) -Wl,--wrap=clone,-z,now
 # Stored files from the application.
-io_tests += %D%/test_runner_files
+c_tests += %D%/test_runner_files
 %C%_test_runner_files_SOURCES = %D%/test_runner_files.c $(runner_fixture)
 # Sandboxes with sockets.
 sockets_fixture = %D%/sockets_fixture.h $(instance_fixture)
-io_tests += %D%/test_runner_application
+c_tests += %D%/test_runner_application
 %C%_test_runner_application_SOURCES = %D%/test_runner_application.c $(sockets_fixture)
-io_tests += %D%/test_runner_loopback
+c_tests += %D%/test_runner_loopback
 %C%_test_runner_loopback_SOURCES = %D%/test_runner_loopback.c $(sockets_fixture)
-io_long += %D%/test_runner_hostile_sockets %D%/test_runner_network
+c_tests += %D%/test_runner_hostile_sockets %D%/test_runner_network
 %C%_test_runner_hostile_sockets_SOURCES = %D%/test_runner_hostile_sockets.c $(sockets_fixture)
 %C%_test_runner_network_SOURCES = %D%/test_runner_network.c $(sockets_fixture)

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Entry points and results of programs: every rule for the entry point and every row of
  * the failure table in reference/jobs.md. One runner takes all programs of a test,

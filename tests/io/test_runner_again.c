@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * The same sources again need no compiler, and give the same result. A compiler keeps
  * nothing of one job that affects the next.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * The refusals of AppArmor on Ubuntu name their cause and the remedy. They are emulated:
  * a script says what bwrap says there, and files take the place of the kernel's.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * What the runner enforces for applications, whatever a gateway has checked.
  * tests/integration/servers/applications.py tests the profile as its users see it.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /*
  * Class archives of a runner: it builds them while it is idle, JVMs map them, and no
  * program can change them.

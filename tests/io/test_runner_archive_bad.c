@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /*
  * Class archives that are damaged, outdated or out of reach. None of them makes a job
  * fail.

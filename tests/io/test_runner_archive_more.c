@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
+/* test-needs: junit */
 /*
  * Class archives without a sandbox, of a second JDK, of a runner that is always busy, and
  * with JUnit.

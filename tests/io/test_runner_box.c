@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * What a program can see and do in its box. It must find nothing of the host, of the
  * runner or of the previous job (the rules in doc/internals/sandbox.md).

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * The system-call filter, tested from inside a box. A program that makes raw system calls
  * takes the place of java, because Java cannot make most of them.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Control groups of boxes, where this process may create some: they enforce their limits,
  * and none is left behind.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /* Jars that all programs can use. The tests make them with the JDK of this machine. */
 
 #include "config.h"

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /* The files that a job collects, from its sandbox to put_file and into its result. */
 
 #include "config.h"

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /* Inputs and expected outputs that are stored files, and large outputs for checkers. */
 
 #include "config.h"

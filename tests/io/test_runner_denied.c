@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Denied system calls in results. A program that fails because of one is told so; for
  * others the result only lists them. test_runner_calls.c tests which calls are denied.

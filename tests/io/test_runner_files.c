@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * How a runner asks the application for stored files, and gives them back.
  * tests/integration/jars has what programs do with them.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * A runner that cannot start JVMs reports that it is unfit, and later that it is fit
  * again. The JDK or bubblewrap disappears and returns.

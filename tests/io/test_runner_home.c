@@ -1,4 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
+/* test-needs: fonts */
 /* What programs expect of the system around them: a home, fonts and time zones. */
 
 #include "config.h"

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci plain */
 /*
  * Runs the programs of share/hostile as jobs; see hostile.h.
  */

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci long-runner */
 /*
  * Runs the cases of share/hostile as calls of instances; see hostile.h. The cases for the
  * compiler are left out, because it treats a handler like a program.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Programs that misuse the sockets of their sandbox. Each connects only to a listener of
  * its own. test_runner_calls.c has the system calls that Java cannot make.

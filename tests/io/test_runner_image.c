@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Images and jsl-pager (W24), without a JVM. Each test saves a region of its own memory,
  * by giving the pager a list of mappings that has only that region.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * The usual life of an instance, and jobs that name a handler. The tests share few
  * runners, because each new one has to start a compiler.

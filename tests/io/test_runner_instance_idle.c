@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /*
  * Instances as the kernel sees them: frozen while they are idle (W7), and with a lower
  * priority and a share of the CPU (W8).

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /*
  * Handlers that keep working after their response, run shutdown hooks, become degraded,
  * or are asked for a thread dump (W6, W7).

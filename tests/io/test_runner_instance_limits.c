@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /*
  * Instances whose handlers fail to start, reach limits or misbehave (W4, W6). Each harms
  * only its own calls, and the message names the cause.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /* Several JDKs in one runner: each job is compiled and run by the JDK that it names. */
 
 #include "config.h"

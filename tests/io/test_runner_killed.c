@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * JVMs and boxes that something outside kills. A job then only takes longer, unless its
  * own run JVM is killed, which ends the program.

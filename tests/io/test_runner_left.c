@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Kills a process with a runner (SIGKILL) while its boxes do different things. No process
  * and no mount may stay, and the next start removes the control groups. The test adopts

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Processes and descriptors during the life of a runner. Nothing is left after a job ends
  * or is cancelled, or after the runner is freed.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Compiler messages, and every limit. The result names the limit and keeps the output,
  * and the next harmless job on the same runner works.

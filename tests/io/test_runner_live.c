@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /* The output of a program while it runs. Its result begins with all that was seen. */
 
 #include "config.h"

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * A sandbox with a loopback: all usual ways of Java to use TCP and UDP work in it without
  * a denied call. Each program talks only to sockets of its own.

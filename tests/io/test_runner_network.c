@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Jobs and instances with destinations. They connect only to servers of the test, by the
  * name localhost. Other names are only looked up inside the sandbox.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /* A JVM has one owner at a time, and nothing of a former owner stays in effect. */
 
 #include "config.h"

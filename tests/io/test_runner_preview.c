@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /* Preview features of Java: for the programs of the JDKs that allow them. */
 
 #include "config.h"

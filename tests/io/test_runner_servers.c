@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /* The readiness, the health checks and the timeouts of servers (W6, W13). */
 
 #include "config.h"

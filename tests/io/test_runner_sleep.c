@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Real instances that hibernate and wake (W23). The tests look at the phase of an
  * instance, so that they can interrupt each step. Images go into the working directory.

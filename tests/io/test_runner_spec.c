@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /* The main class of a job, its files, its class path, and jobs that only compile. */
 
 #include "config.h"

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /* Programs that ask for larger stacks. */
 
 #include "config.h"

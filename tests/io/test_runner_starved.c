@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci plain */
 /*
  * A host that runs out of processes, descriptors or memory. Jobs get an answer with the
  * reason. One log line tells that no JVM can be started. When there is room again, the

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * Streamed calls with a real JVM in its sandbox (W19). tests/unit/test_runner_streams.c
  * has the exact deadlines and a dishonest JVM.

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * The runner's timeouts of a minute or longer. Each test advances the clock to a time
  * before the timeout, where nothing may happen, and then past it. Real time passes too,

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /*
  * What jsl-box checks during a hibernation (W24), with real JVMs. For a misuse, the JVM
  * loads bad_twin.c in place of jsl-twin.so. Images go into the working directory.

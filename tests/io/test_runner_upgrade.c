@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: long-runner */
 /*
  * A JDK that is upgraded in place while the runner lives. After the next start of a JVM,
  * all waiting JVMs use the new version, and no job fails.

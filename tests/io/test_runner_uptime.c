@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
+/* test-tags: ci */
 /*
  * A healthy instance has no maximum age, wherever its code comes from. The runner's clock
  * is advanced past every timeout that the runner has.

@@ -4,4 +4,4 @@ check-kubernetes:
 		iproute2 mmdebstrap openssl
 	@$(test_env) $(srcdir)/%D%/real_pods.py kubernetes
 .PHONY: check-kubernetes
-EXTRA_DIST += %D%/images.sh %D%/init.sh %D%/kustomization.yaml %D%/machine.py %D%/real_pods.py
+EXTRA_DIST += %D%/kustomization.yaml

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: none
 # images.sh DIR [PART...]: builds the files of the virtual machine in DIR. It needs a Debian mirror
 # (MIRROR), but no image registry. The parts are:
 #

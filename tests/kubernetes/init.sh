@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: none
 # Boots the virtual machine of machine.py as a Kubernetes node. All output goes to the console.
 # The kubelet changes the settings of its kernel, so this script refuses to run on other machines.
 set -eu

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: none
 """real_pods.py DIR: runs deploy/kubernetes on a real kubelet, and keeps its files in DIR.
 
 A function and stored jobs must survive each disruption.

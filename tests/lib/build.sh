@@ -102,7 +102,9 @@ configure_tree() {
 		[ $# -gt 0 ] && [ "$(cat "$build_dir/options")" != "$*" ] || return 0
 		make -s -C "$build_dir" clean || return
 	fi
-	(cd "$build_dir" && "$build_top/configure" -q "$@") && echo "$*" >"$build_dir/options"
+	# libtool runs once for each object, and takes twice as long in bash, which configure prefers.
+	(cd "$build_dir" && CONFIG_SHELL=/bin/sh "$build_top/configure" -q "$@") &&
+		echo "$*" >"$build_dir/options"
 }
 
 # build DIR [CONFIGURE-OPTION...]: configures DIR in that way, and runs make in it.

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: none
 # Links a test program in the place of libtool, which takes ten times as long as the linker:
 # link.sh --LIBTOOL-OPTION... COMPILER ARGUMENT... Each libtool archive (*.la) among the
 # arguments is replaced by its static library and the libraries that it depends on.

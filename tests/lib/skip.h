@@ -13,7 +13,7 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 
-#define SKIP_EXIT_STATUS 77 /* as in automake and run.sh */
+#define SKIP_EXIT_STATUS 77 /* as in automake and testrun */
 
 struct skips {
 	size_t n_tests;
@@ -31,7 +31,7 @@ static inline void skips_init(void)
 		abort();
 }
 
-/** Prints the reason in the form that run.sh reports, and counts the running test. */
+/** Prints the reason in the form that testrun reports, and counts the running test. */
 __attribute__((format(printf, 1, 2))) static inline void skip_test(const char *reason,
 								   ...)
 {

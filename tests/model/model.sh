@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-models
+# test-needs: spin
 # Runs the Spin models of the election and the journal. A complete model must have no error in any of its states. A
 # mutant is a model without one rule, and must have an error. The script prints a table, and exits
 # with status 1 if a row is not as it must be.

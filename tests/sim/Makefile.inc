@@ -5,7 +5,7 @@ election_world = \
 	%D%/election_faults.c \
 	%D%/election_rules.c \
 	%D%/election_world.c %D%/election_world.h
-sim_tests += %D%/test_sim_election
+c_tests += %D%/test_sim_election
 %C%_test_sim_election_SOURCES = \
 	%D%/election_corpus.h \
 	%D%/election_lists.c \
@@ -13,12 +13,12 @@ sim_tests += %D%/test_sim_election
 	%D%/options.c %D%/options.h \
 	%D%/test_sim_election.c \
 	$(election_world)
-sim_tests += %D%/test_sim_voters
+c_tests += %D%/test_sim_voters
 %C%_test_sim_voters_SOURCES = \
 	%D%/options.c %D%/options.h \
 	%D%/test_sim_voters.c \
 	$(election_world)
-sim_tests += %D%/test_sim_gossip
+c_tests += %D%/test_sim_gossip
 %C%_test_sim_gossip_LDADD = $(LDADD) -lm
 %C%_test_sim_gossip_SOURCES = \
 	%D%/event_heap.h \
@@ -33,7 +33,7 @@ sim_tests += %D%/test_sim_gossip
 	%D%/gossip_stories.c \
 	%D%/test_sim_gossip.c
 
-sim_tests += %D%/test_sim_journal
+c_tests += %D%/test_sim_journal
 %C%_test_sim_journal_SOURCES = \
 	%D%/event_heap.h \
 	%D%/journal_faults.c \
@@ -54,7 +54,7 @@ cluster_world = \
 	%D%/reruns.c \
 	%D%/rules.c \
 	%D%/world.c %D%/world.h
-sim_tests += %D%/test_sim_cluster
+c_tests += %D%/test_sim_cluster
 %C%_test_sim_cluster_SOURCES = \
 	%D%/cluster_corpus.h \
 	%D%/cluster_stories.c %D%/cluster_stories.h \
@@ -79,12 +79,12 @@ operator_world = \
 	%D%/operator_world.h \
 	%D%/options.c %D%/options.h \
 	$(cluster_world)
-sim_tests += %D%/test_sim_operator
+c_tests += %D%/test_sim_operator
 %C%_test_sim_operator_SOURCES = %D%/test_sim_operator.c $(operator_world)
-sim_tests += %D%/test_sim_linear
+c_tests += %D%/test_sim_linear
 %C%_test_sim_linear_SOURCES = %D%/test_sim_linear.c $(operator_world)
 
-sim_tests += %D%/test_sim_request
+c_tests += %D%/test_sim_request
 %C%_test_sim_request_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=malloc
 %C%_test_sim_request_SOURCES = \
 	$(stream_ends) \
@@ -96,14 +96,10 @@ sim_tests += %D%/test_sim_request
 	%D%/request_world.h \
 	%D%/test_sim_request.c
 
-sim_tests += %D%/test_sim_queue
+c_tests += %D%/test_sim_queue
 %C%_test_sim_queue_SOURCES = %D%/event_heap.h \
 	%D%/test_sim_queue.c %D%/sim_queue.h %D%/sim_queue_check.c \
 	%D%/sim_queue_faults.c %D%/sim_queue_net.c %D%/sim_queue_world.c
-
-# The same seeds in two builds; and the simulators without a rule each: make mutants.
-long_tests += %D%/seeds.sh %D%/two_builds.sh
-EXTRA_DIST += %D%/build_sim.sh %D%/mutants.sh %D%/seeds.sh %D%/two_builds.sh
 
 include $(srcdir)/tests/sim/functions/Makefile.inc
 include $(srcdir)/tests/sim/store/Makefile.inc

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-models
 # The same seed is the same history in any build: the hashes of a few seeds, compiled
 # without optimisation and with, are compared. Else a seed that failed on one machine
 # could not be replayed on another.

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-soak
 # The events of weeks in a short time: all features in use, under random faults. This script
 # prepares the network and the folders for soak.py, which describes the test and its options.
 soak=$(dirname "$0")
@@ -20,12 +21,10 @@ fi
 # Sandboxes cannot see a JDK below /tmp.
 SOAK_JDK=$(mktemp -d /var/tmp/jsl-test.XXXXXX)
 # shellcheck disable=SC2317 # the trap calls it
-clean() {
+clean_up() {
 	rm -rf "$SOAK_JDK"
-	[ -n "$why" ] || netns_clean 0
-	return "$1"
+	[ -n "$why" ] || netns_remove
 }
-trap 'clean $? && at_exit || at_exit' EXIT
 chmod 755 "$SOAK_JDK" "$dir" # for the user of the sandboxes
 # The soak's jsl-peer does not lie beside these.
 export JSL_WRITER=$JSL_BUILD/lib/io/jsl-writer JSL_BOX=$JSL_BUILD/lib/runner/jsl-box \

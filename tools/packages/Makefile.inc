@@ -51,10 +51,6 @@ deb: distdir
 check-deb:
 	. $(abs_top_srcdir)/tests/lib/build.sh && \
 		install_extra debootstrap git iproute2 pkg-config procps
-	$(in_release) $(srcdir)/tools/release/previous.sh --deb
-	$(srcdir)/%D%/clean_tree.sh $(CLEAN_TREE_ARGS) deb previous-deb
+	previous=$$($(test_env) $(srcdir)/tools/release/previous.sh --deb) && \
+		$(srcdir)/%D%/clean_tree.sh $(CLEAN_TREE_ARGS) deb "$$previous"
 .PHONY: deb check-deb
-tree_tests += %D%/install_extra.sh %D%/setup_settings.sh
-EXTRA_DIST += %D%/clean_tree.sh %D%/enter.sh %D%/in_tree.sh %D%/install_extra.sh \
-	%D%/boot.sh %D%/production.sh %D%/production_page.sh %D%/setup_settings.sh \
-	%D%/rolling.sh %D%/rolling_client.sh %D%/upgraded.sh

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # install_extra of tests/lib/build.sh, with an apt of its own: a package that this release of Debian
 # lacks does not keep the others from being installed.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # jsl-setup changes single settings of jsl.conf, however an operator has laid out the file.
 set -eu
 

@@ -1,16 +1,6 @@
 # The checks of a release beyond make check (doc/internals/releasing.md). Alone, a check is skipped
 # if its tool is missing. make release runs them all, and fails in that case.
-release_scripts = \
-	%D%/abi.sh \
-	%D%/coverage.sh \
-	%D%/dist_same.sh \
-	%D%/lint.sh \
-	%D%/memcheck.sh \
-	%D%/previous.sh \
-	%D%/source.sh
-EXTRA_DIST += $(release_scripts) %D%/abi.ini %D%/cppcheck.txt %D%/released.txt \
-	%D%/letter_case.py %D%/skips.txt .clang-tidy
-tree_tests += %D%/verdict.sh %D%/versions.sh
+EXTRA_DIST += %D%/abi.ini %D%/cppcheck.txt %D%/released.txt %D%/skips.txt .clang-tidy
 
 release:
 	@unset MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES; $(srcdir)/check.sh --release $(PARTS)
@@ -22,21 +12,22 @@ coverage:
 	$(in_release) SIM_TESTS='$(sim_tests)' $(srcdir)/%D%/coverage.sh
 # The hostile programs are many, and nothing new to the runner. Where a box is built in
 # vain, what is said is that its process may not write its counts.
-uncovered = box hostile starved
-covered_tests = $(unit_tests) $(fuzz_tests) \
-	$(filter-out $(uncovered:%=tests/io/test_runner_%),$(io_tests)) \
-	$(covered_programs:%=tests/integration/%.sh)
+uncovered = box hostile hostile_ starved
+covered_tests = tests/unit/ tests/fuzz/fuzz_ tests/io/ $(covered_programs:%=tests/integration/%.sh) \
+	--without tag:-check,-ci $(uncovered:%=--without tests/io/test_runner_%)
 covered_programs = client dev http_rows https join refusals secret
 check-covered:
 	@$(MAKE) check TESTS='$(covered_tests)'
 dist-same:
 	$(in_release) DISTDIR=$(distdir) $(srcdir)/%D%/dist_same.sh
-lint: $(BUILT_SOURCES)
-	$(in_release) LINT_FLAGS='$(lint_flags)' STYLE_TESTS='$(style_tests)' \
-		$(srcdir)/%D%/lint.sh
+linters = cd $(srcdir) && $(test_env) LINT_FLAGS='$(lint_flags)' $(PYTHON) %D%/lint.py
+style:
+	@rc=0; ($(linters) flake8 mypy shellcheck) || rc=1; $(testrun) run tag:style && exit $$rc
+analyze: $(BUILT_SOURCES)
+	@$(linters) cppcheck clang-tidy
+lint: style analyze
 lint_flags = -std=gnu11 -DHAVE_CONFIG_H -DJSL_PKGDATADIR="x" -DJSL_PKGLIBEXECDIR="x" \
 	-DJSL_WRITER="x" -DJSL_CODEMIRROR_DIR="x" \
-	-I$(abs_top_builddir) -I$(abs_top_builddir)/proto \
 	-Iinclude -Ilib -I. $(EVENT_CFLAGS) $(EVHTTP_CFLAGS) $(PROTOBUF_C_CFLAGS) \
 	$(CRYPTO_CFLAGS) $(JANSSON_CFLAGS) $(CURL_CFLAGS) \
 	$(EXPAT_CFLAGS) $(YAML_CFLAGS) \
@@ -44,9 +35,9 @@ lint_flags = -std=gnu11 -DHAVE_CONFIG_H -DJSL_PKGDATADIR="x" -DJSL_PKGLIBEXECDIR
 valgrind: all $(unit_tests) $(sim_tests)
 	$(in_release) UNIT_TESTS='$(unit_tests)' SIM_TESTS='$(sim_tests)' \
 		$(srcdir)/%D%/memcheck.sh
-.PHONY: abi check-covered coverage dist-same keep-stored lint recipes release valgrind
+.PHONY: abi analyze check-covered coverage dist-same keep-stored lint recipes release style \
+	valgrind
 
-# Build trees of coverage, of the packages, of the previous version and of Maven.
+# Further build trees, and the cache of a user whose home directory is not writable.
 distclean-local:
-	rm -rf coverage deb fuzz previous previous-deb previous-deb.lock tests/memcheck \
-		tests/apps/cache
+	rm -rf cache coverage deb fuzz lint.include tests/memcheck

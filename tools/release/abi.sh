@@ -39,7 +39,7 @@ compare() {
 # shellcheck disable=SC2046
 set -- $(info "$previous") $(info "$JSL_SRC")
 [ $# = 6 ] || { echo "cannot read LIBJSL_VERSION_INFO from configure.ac: $*" >&2; exit 1; }
-echo "libjsl $1:$2:$3 before, $4:$5:$6 now; the previous version is $(cat "$previous/built")"
+echo "libjsl $1:$2:$3 before, $4:$5:$6 now; the previous version is ${previous##*/}"
 compare
 echo "$report"
 if [ $rc = 0 ]; then

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The header, NEWS and debian/ have the version of configure.ac. The package of the library is named
 # after its soname, and lists the symbols of lib/libjsl.map. The previous version of NEWS is the last
 # one of released.txt.

@@ -1,5 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: style
+# test-needs: checkstyle git
 # Java files pass Checkstyle with the rules of checkstyle.xml. The files of release 0.3.0 are
 # exempt, also after a move.
 . "$(dirname "$0")/tree.sh"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # A C++ program uses each initializer of the public headers without a warning, in each version of the
 # language and with both compilers. It gets the same bytes as a C program.
 . "$(dirname "$0")/tree.sh"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The files of lib/ have no large call cycle, and none across folders; see cycles.py.
 . "$(dirname "$0")/tree.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The documents agree with the tree: links, paths, lists, figures, metrics, problems, picture and C code.
 . "$(dirname "$0")/tree.sh"
 

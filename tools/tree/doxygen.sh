@@ -1,5 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: style
+# test-needs: doxygen
 # The API reference is complete. Doxygen warns about each public function, parameter, return value,
 # struct, member, macro and typedef that is not documented, and about documentation of names that do
 # not exist. It does not warn about undocumented values of an enum, or about headers without @file,

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The same functions are in four places: libjsl.so exports them, lib/libjsl.map and
 # debian/libjsl0.symbols list them, and the public headers declare them with JSL_API.
 . "$(dirname "$0")/tree.sh"

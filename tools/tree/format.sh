@@ -1,5 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: style
+# test-needs: clang-format
 # format.sh [--write]: the C sources have the format of .clang-format; --write gives them that format.
 # Versions of clang-format differ in details. The tree follows one that both Debian 12 and 13 have.
 . "$(dirname "$0")/tree.sh"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # lib/base, the cores and lib/cluster have no writable globals. So two nodes in one process share
 # nothing, and a simulation can be replayed.
 . "$(dirname "$0")/tree.sh"

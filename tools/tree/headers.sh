@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # Each public header compiles alone, as C99 and as C++, without a warning. It can be included twice.
 # The same holds for the older names of headers, which make puts into the build tree.
 . "$(dirname "$0")/tree.sh"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The packages of the Java agent form layers. The table lists the other packages that each package
 # may use, whether through an import or a fully qualified name. A row may only name earlier rows,
 # so the table cannot have a cycle. Each package also has a matching folder and a package-info.java.

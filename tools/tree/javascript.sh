@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: style
+# test-needs: npm
 # usage: javascript.sh [--write]
 # The web page and openapi.in.json have the format of prettier; --write gives it to them. All
 # JavaScript passes eslint, and the page passes tsc. The tools come from npm, into a temporary

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # Includes point only to lower layers. The table lists the other folders of the tree and the
 # libraries that each folder may include. Each folder may also include itself and include/jsl.
 # "pure" allows only the headers of libc that cannot reach a clock, a socket or a file. So a core

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The manual pages: each exported function is in exactly one of them, references lead to existing
 # pages, examples compile, and mandoc and groff print no warning.
 . "$(dirname "$0")/tree.sh"

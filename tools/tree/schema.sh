@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The manual agrees with proto/fields.toml. In a copy of the tree, a new setting reaches every
 # generated file, and the generator rejects the usual mistakes.
 . "$(dirname "$0")/tree.sh"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: check plain
 # The limits of the house style. A file has one subject and at most 1000 lines. A function has at
 # most 40 lines from brace to brace, or 60 if most of it is one switch.
 . "$(dirname "$0")/tree.sh"

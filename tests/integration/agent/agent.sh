@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 # The agent without the runner: preview features with each JDK, handlers and servers with the
 # default one.
 set -eu

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-runner
 # HttpExchange beside the JDK's own server, with each JDK of this machine from 17 on. A call gives
 # the same in both, or it has a row in doc/reference/java-runtime.md. See beside.py.
 tests=$(dirname "$0")

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 # Handlers for AWS Lambda in the agent, and their JSON, with the default JDK.
 set -eu
 . "$(dirname "$0")/homes.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-runner
 # The agent's side of handlers and servers, with the JDKs that the other tests here leave out.
 set -eu
 . "$(dirname "$0")/homes.sh"

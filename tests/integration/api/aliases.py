@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """Calls aliases at two gateways, also while they move (S29). deploy.py tests how they are set."""
 
 import base64

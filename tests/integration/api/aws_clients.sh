@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: aws npm
 # AWS's own clients work unchanged: Debian's awscli and boto3 (aws_clients.py), and the SDK for
 # JavaScript that aws/package-lock.json pins (aws_clients.mjs). So do the commands of
 # doc/guides/lambda.md.
@@ -7,8 +9,6 @@
 . "$(dirname "$0")/../../lib/npm.sh"
 
 api=$(cd "$(dirname "$0")" && pwd)
-[ -x /usr/bin/aws ] || skip "awscli is not installed"
-/usr/bin/python3 -c 'import boto3' || skip "python3-boto3 is not installed"
 npm_install "$api/aws"
 cp "$api/aws_clients.mjs" "$dir"
 

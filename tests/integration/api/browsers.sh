@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # The answers that a browser needs: the files of the page and of its editor, the checks of Origin and
 # Host, CORS, and ranges of logs. Gateway 100 has a token and origins; gateway 101 has neither, and
 # no page.

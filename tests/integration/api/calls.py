@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """Calls Probe.java through a gateway that requires a token (LOCKED) and an open one (OPEN)."""
 
 import base64

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """usage: checker.py [TEST...]
 
 Lets checkers judge cases at a real gateway (S35). The task is to print two positive numbers

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """usage: deploy.py [TEST...]
 
 Stores handlers at a real gateway, and checks who may use a function and what they see of it.

@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 # W10: functions are stored while three voters are upgraded one at a time, at a gateway of each
 # version. A program is always stored. A handler, a setting, an alias, retries, a key's hosting and a
 # stored file get 503 until the last voter is upgraded. The old gateway then stores no handler, names

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """The host names of functions (S45), and the headers of trusted proxies."""
 
 import socket

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 """S46: fields that gateways must know, beside a gateway of 0.3. S45: domains in a backup.
 
 JSL_PREVIOUS may name an existing build of 0.3.

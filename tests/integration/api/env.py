@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """Gives functions variables and destinations (S28), and looks for the values everywhere."""
 
 import base64

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """usage: files.py [TEST...]
 
 POST /files and GET /files/SHA256 at a gateway with one voter.

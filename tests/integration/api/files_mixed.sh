@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 # S17: while a voter runs version 0.2, an upload gets 503 before its body, and no file is
 # found. JSL_PREVIOUS may name an existing build of that version.
 

@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: npm
 # A client that openapi-typescript generates from /openapi.json compiles and works; see
 # generated/client.mts. generated/package-lock.json pins the tools.
 . "$(dirname "$0")/../cluster.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # jsl-client health, status and backup against three real voters: while they start, with a dead
 # voter, without a leader, with a shut journal, and without a gateway.
 . "$(dirname "$0")/../cluster.sh"

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """Reads the histories of two gateways. Each answer must fit /openapi.json."""
 
 import time

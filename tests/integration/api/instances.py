@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """Lists the instances of a handler, dumps their threads, and replaces them with new variables."""
 
 import subprocess

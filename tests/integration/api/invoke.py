@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """Sends requests of Lambda's API as AWS's clients do. aws_clients.py uses the real ones."""
 
 import base64

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-console
+# test-needs: junit
 """usage: junit.py [TEST...]
 
 Runs suites of JUnit 4 and 5 (S36) at a real gateway, whose worker has Debian's JUnit.
@@ -11,9 +13,8 @@ from pathlib import Path
 from typing import Any
 
 from api_client import Client
-from fixture import BIN, DevCluster, require_junit
+from fixture import BIN, DevCluster
 
-require_junit()
 cluster = DevCluster().start()
 api = Client(cluster.gateway.http)
 SUITES = Path(__file__).with_name("junit")

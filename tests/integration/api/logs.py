@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """A function's log has its start, its calls and its jobs, and survives kill -9 (W17)."""
 
 from fixture import Cluster, expect, same, wait_for

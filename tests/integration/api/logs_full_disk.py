@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """Calls succeed while the disk for their logs is full, and the loss is reported (W17)."""
 
 import os

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 """Gateways of both releases read the logs of a worker before and after its upgrade from 0.3."""
 
 from fixture import BIN, Cluster, expect, release_programs, same

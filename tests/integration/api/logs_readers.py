@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """What goes into the log of a function, and what its owner must not read there (W17)."""
 
 import subprocess

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 # Programs and a handler that connect to themselves. Only one of three peers allows a loopback.
 . "$(dirname "$0")/../cluster.sh"
 

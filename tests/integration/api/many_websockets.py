@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 """With the default settings, a thousand WebSockets of one owner do not block page loads."""
 
 import resource

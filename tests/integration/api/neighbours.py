@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """usage: neighbours.py [FLOOD...]
 
 Each flood has a key of its own. While it lasts, another key and an administrator must be served.

@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: npm
 # /openapi.json is valid OpenAPI 3.1. Debian 12 has no schema for that version, so the validator
 # comes from npm, into a temporary directory. validator/package-lock.json pins it.
 . "$(dirname "$0")/../cluster.sh"

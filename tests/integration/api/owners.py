@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """usage: owners.py [TEST...]
 
 Administrators deploy to the functions of API keys and transfer them, and keys are submit-only

@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 # S17, S37, S38: three voters of 0.3 are upgraded one at a time, with a gateway of each version.
 # `owner` and `submit_only` get 503 under leaders of both versions until the last voter is upgraded,
 # while the features of 0.3 keep working. Afterwards the old gateway cannot bypass them, no old voter

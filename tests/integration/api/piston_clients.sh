@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: npm
 # Two client libraries for Piston work unchanged with jsl-gateway --dev; see piston_clients.mjs.
 # piston/package-lock.json pins them.
 . "$(dirname "$0")/../cluster.sh"

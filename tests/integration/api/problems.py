@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """usage: problems.py [TEST...]
 
 Each problem of a function appears as a warning in a real cluster, and clears again (W18).

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """usage: profiles.py [TEST...]
 
 Who gets the application profile with its fields and limits (S39), and what each refusal says.

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """S40: deployments, updates, rollbacks and alias moves of a server, through the HTTP API."""
 
 import unittest

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """S40, W14: the leader is killed at each stage of a rollout, with and without the client.
 
 Afterwards the old or the new revision serves, and its instance is the only JVM of the function.

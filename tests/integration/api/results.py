@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-console
 """usage: results.py [TEST...]
 
 Students send real programs to private tasks, and GET /functions/NAME/results shows their rows

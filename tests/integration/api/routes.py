@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """usage: routes.py [TEST...]
 
 Sends every example of /openapi.json to a real gateway, and uses its jobs, functions and keys.

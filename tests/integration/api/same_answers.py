@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
+# test-needs: git
 """usage: same_answers.py [GROUP...]
 
 Sends the requests of recorded_requests.py to the nodes of the previous version and to those of this
@@ -20,8 +22,6 @@ from fixture import BIN, Cluster, release_programs, wait_for
 from recorded_requests import GROUPS, Clients
 from recorder import Recording
 
-ALL = r"(?s).+"
-
 
 class Intended(NamedTuple):
     reason: str
@@ -31,36 +31,6 @@ class Intended(NamedTuple):
 
 
 INTENDED = [
-    Intended("chunked requests and streamed responses keep their connection",
-             r"GET /backup|Transfer-Encoding: chunked|Accept: text/event-stream",
-             r"Connection: close\n|Keep-Alive: timeout=30\n|\((closed|open)\)", r"\(open\)"),
-    Intended("an API key may be submit-only", "",
-             r',"submit_only":false|(?<= hosting) submit_only'),
-    Intended("functions and API keys have domains", "", r',"domains":\[\]| domains'),
-    Intended("the usage of an API key has its files", "", r',"files":\d+,"file_bytes":\d+'),
-    Intended("tasks have further settings", r"PUT /functions/", r" statement starter deadline"),
-    Intended("a job has the field try", r"POST /jobs|PUT /functions/", r"(?<= checker stop) try"),
-    Intended("a function has the field owner", r"PUT /functions/", r"(?<= schedule) owner"),
-    Intended("functions have the fields of releases", r"PUT /functions/",
-             r" health_path| shutdown_ms| force"),
-    Intended("a function has the field services", r"PUT /functions/", r"(?<= network) services"),
-    Intended("functions have the fields of streams", r"PUT /functions/",
-             r" stream max_body_mb stream_idle_ms max_streams"),
-    Intended("an API key has a quota of streams", "", r',"streams":2048|(?<= calls) streams'),
-    Intended("a function has the field hibernate", r"/functions",
-             r',"hibernate":false|(?<= idle_ms) hibernate'),
-    Intended("an API key has a quota of sleeping instances", "",
-             r',"sleeping":32|(?<= instances) sleeping'),
-    Intended("a function can be updated", r"PATCH /functions/none", ALL, r"no function none"),
-    Intended("PATCH is among the allowed methods", r"OPTIONS ", r"(?<=DELETE), PATCH"),
-    Intended("functions have the fields and limits of applications", r"PUT /(functions|keys)/",
-             r" port main_jar class_path jvm_options native| disk_mb archive_mb"),
-    Intended("the limits of applications", r"GET /about",
-             r'"applications":(null|\{.*?"native":false\}),'),
-    Intended("applications have higher maxima", r"PUT /(functions|keys)/",
-             r"(?<=is 4294967295, and the configuration allows )(64|256|2048)(?= )"),
-    Intended("the refusal of a limit has a remedy", r"PUT /(functions|keys)/",
-             r'(?<= at most); lower --[^"]*'),
     Intended("the version", r"GET /about", r'(?<=\n\{"version":)"[\d.]+"'),
 ]
 

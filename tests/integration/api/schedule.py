@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """usage: schedule.py [TEST...]
 
 Sets, reads and ends schedules at a real gateway. schedule_ticks.sh checks their jobs.

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 # S30: a handler runs daily in a real cluster, while the clock jumps and nodes are killed. Each tick
 # has one job at most, one job stands for missed ticks, and the schedule goes on after a wrong clock.
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """usage: serving.py [TEST...]
 
 Stores servers (W13) at a real gateway. agent/servers.py tests the HTTP between agent and server.

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-console
 """usage: support.py [TEST...]
 
 Sends jobs and functions with support, and cases with limits and files, to a real gateway.

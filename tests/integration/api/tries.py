@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-console
+# test-needs: junit
 """usage: tries.py [TEST...]
 
 A try runs only the samples of a task, and judges them as a submission does (S32).
@@ -9,9 +11,8 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from fixture import Cluster, require_junit
+from fixture import Cluster
 
-require_junit()
 cluster = Cluster().start()
 teacher = cluster.gateway.client.with_new_key("teacher")
 student = cluster.gateway.client.with_new_key("student")

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """W26: calls find a sleeping instance, whatever their gateway knows.
 
 The functions are deployed on the voter. Then a worker joins that comes first in their order (W2),

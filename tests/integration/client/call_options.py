@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """How jsl-client calls and describes a function, and what it says when a handler is run."""
 
 import unittest

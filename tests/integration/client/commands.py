@@ -1,4 +1,6 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """The requests, output and exit codes of jsl-client's commands for jobs, functions and keys."""
 
 import base64

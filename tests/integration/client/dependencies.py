@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """//DEPS, with a stand-in for Maven. tests/apps/jbang_source.py uses the real one."""
 
 import os

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # guide.sh [PAGE...]: the commands of the users' guides give the answers of their pages against
 # jsl-gateway --dev; see guide.py.
 . "$(dirname "$0")/../cluster.sh"

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """The help of jsl-client, and its suggestions for mistyped commands, options and values."""
 
 import contextlib

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """What jsl-client init writes for each kind of project. tests/apps deploys real projects."""
 
 import json

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """Which files of a directory or a thin jar jsl-client uploads."""
 
 import io

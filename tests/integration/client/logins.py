@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """Which gateway jsl-client selects, which credential it sends there, and how it saves them."""
 
 import json

@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: npm
 # The official client library of the Model Context Protocol uses jsl-client mcp with
 # jsl-gateway --dev. The library asks for Node 20; the parts used here also work with Node 18.
 . "$(dirname "$0")/../cluster.sh"

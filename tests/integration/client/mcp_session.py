@@ -1,4 +1,6 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """Sessions of jsl-client mcp. Each test plays both the agent and the gateway, step by step."""
 
 import json

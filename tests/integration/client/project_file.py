@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """jsl.json: its fields and paths, its error messages, its schema, and the report of changes."""
 
 import json

@@ -1,4 +1,6 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """The requests and messages of jsl-client for variables, schedules, retries and aliases."""
 
 import unittest

@@ -1,4 +1,6 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """The files that jsl-client exchanges with spreadsheets and CI systems."""
 
 import csv

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """How jsl-client reads a zip of sources, and sources in Windows-1252."""
 
 import unittest

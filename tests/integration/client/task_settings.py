@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """The statement, the starter files and the deadline of a task, in the API and in jsl-client."""
 
 import json

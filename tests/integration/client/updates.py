@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """jsl-client update and rollback, --force, and what deploy says about the settings it resets."""
 
 import unittest

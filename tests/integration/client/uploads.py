@@ -1,4 +1,6 @@
+#!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """What jsl-client uploads, what it skips, and how its requests then name the files."""
 
 import hashlib

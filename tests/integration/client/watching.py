@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """deploy --watch with sources, against a gateway that the test plays step by step."""
 
 import os

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """deploy --watch with built artifacts, for which the client waits longer."""
 
 import shutil

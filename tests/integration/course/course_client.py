@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-console
 """S48: a course gets the right marks despite a wrong answer file and the loss of the leader."""
 
 from concurrent.futures import ThreadPoolExecutor

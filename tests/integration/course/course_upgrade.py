@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 """S48: results that 0.3 stored are kept and can be regraded, after an upgrade or a restore.
 
 JSL_PREVIOUS may name an existing build of 0.3.

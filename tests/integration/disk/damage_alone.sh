@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # The only voter stops cleanly, and its files are damaged. It names the file, and changes nothing until
 # the loss is accepted. Even then it keeps the damaged files (L31, L32).
 # shellcheck source=tests/integration/disk/disks.sh

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # Voter 1 is down while 2 and 3 store jobs. All are killed, and the journal of 2 loses its second half.
 # Voters 1 and 2 are a majority, but must wait for 3, which has the only good copy (L31). Then 2 heals,
 # and deletes its damaged files (L32).

@@ -32,11 +32,10 @@ has_logged() { grep -saqE "$2" "$dir/log/peer-$1.summary.log"; }
 # logs I PATTERN: waits until peer I has logged this.
 logs() { wait_for "'$2' in the log of peer $1" has_logged "$1" "$2"; }
 
-has_ended() { ! kill -0 "${pids[$1]}" 2>/dev/null; }
 # gives_up I PATTERN: peer I ends with status 1, and its last line has this.
 gives_up() {
 	local status=0
-	wait_for "the end of peer $1" has_ended "peer-$1"
+	wait_for "the end of peer $1" has_exited "peer-$1"
 	wait "${pids[peer-$1]}" || status=$?
 	unset "pids[peer-$1]"
 	same "the exit status of peer $1" 1 $status

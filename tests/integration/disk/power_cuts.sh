@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-storage
+# test-needs: ext4
 # The power of all voters is cut again and again while they store jobs. Each time they come back by
 # themselves, with all jobs that were accepted and without those that were deleted.
 #
@@ -42,7 +44,7 @@ ids=$(seq "$voters")
 load() { exec python3 -u "$(dirname "$0")/power_load.py" "$@"; }
 answers() { grep -c '^stored' "$dir/answers" || true; }
 has_answers() {
-	! has_ended load || fail "the load has ended"
+	! has_exited load || fail "the load has ended"
 	[ "$(answers)" -ge "$1" ]
 }
 # pause MS: the moment of a cut is random.
@@ -74,7 +76,7 @@ power_off() {
 	local i
 	found_no_damage
 	for i in $ids; do
-		! has_ended "peer-$i" || fail "peer $i has ended by itself"
+		! has_exited "peer-$i" || fail "peer $i has ended by itself"
 		has_no_damaged "$i" || fail "peer $i has found damage"
 	done
 	(load cut "$dir/devices")

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # F8 with real voters: a key deploys more bytes within an hour than all files together may use.
 . "$(dirname "$0")/copies.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-storage
 # Voters whose disks are small. An upload that does not fit is refused with its cause, and the
 # journal goes on. A peer that joins gets its vote only when it has had room for the files (F3).
 . "$(dirname "$0")/../needs.sh"
@@ -47,6 +48,7 @@ same "the voters" 1 "$("$JSL_BIN/jsl-client" -g "$url" voters)"
 rm "$dir/data/peer-2/ballast"
 has_vote() { "$JSL_BIN/jsl-client" -g "$url" voters add 2 >/dev/null 2>&1 || votes 2; }
 wait_for "the vote of peer 2" has_vote
+reap add # the later request may have overtaken this one
 for file in first small; do has_copy 2 $file || fail "voter 2 votes without $file"; done
 
 echo "the first voter leaves"

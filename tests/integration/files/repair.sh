@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # F2 with real voters: one is killed in an upload, one loses its disk, and one has a damaged file.
 # Then files vanish under running voters, also just before a change of the voters (F3).
 . "$(dirname "$0")/copies.sh"

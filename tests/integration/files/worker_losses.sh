@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # A worker replaces its damaged copies of files (F5), and readers learn of the log lines that it
 # loses.
 . "$(dirname "$0")/workloads.sh"

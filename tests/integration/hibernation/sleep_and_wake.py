@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """W23, W25: an idle instance gives up its memory, and continues at the next call."""
 
 import socket

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """usage: sleep_cycles.py [CYCLES]
 
 An instance keeps its heap, its direct buffers and its native memory through many sleeps (W23).

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """W23, W24: a fault during a sleep costs at most one start, and images reveal nothing."""
 
 import os

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
+# test-needs: ext4
 """W24, W25: images leave the journal's reserve free, and a full disk only freezes an instance."""
 
 import os

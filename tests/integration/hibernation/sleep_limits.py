@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """W25: the settings and quotas that limit sleeping instances."""
 
 import unittest

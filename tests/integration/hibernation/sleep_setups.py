@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """W23: handlers and servers sleep under each user, with and without control groups."""
 
 import os

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-runner
 # The layouts of applications, and their working directory on each kind of worker.
 . "$(dirname "$0")/run.sh"
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 # A jar, a zip for Lambda, a directory, jars beside sources and stored files, once each.
 . "$(dirname "$0")/run.sh"
 

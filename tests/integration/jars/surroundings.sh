@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-runner
 # The cache of unpacked archives, warm compilers, native code, other JDKs, and no sandbox.
 . "$(dirname "$0")/run.sh"
 

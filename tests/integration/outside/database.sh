@@ -1,15 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: jdbc postgresql
 # A handler with Debian's PostgreSQL driver and HikariCP has its password in `env`. It keeps one
 # connection over 10,000 calls and a quiet minute, and the same instance goes on after a restart of
 # the database.
 . "$(dirname "$0")/outside.sh"
 
 libraries=(/usr/share/java/{HikariCP,postgresql,slf4j-api,slf4j-nop}.jar)
-for file in "${libraries[@]}" /usr/lib/postgresql/*/bin/postgres; do
-	[ -f "$file" ] ||
-		skip "$file is missing: install postgresql, libpostgresql-jdbc-java and libhikaricp-java"
-done
 export DB_PASSWORD='correct horse #42'
 
 cat >"$dir/Shop.java" <<-'END'

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
 # A function calls a local HTTPS server with HttpClient and HttpURLConnection. TLS ends in the
 # function: it refuses the test's certificate unless it trusts it, and it has the host's authorities.
 . "$(dirname "$0")/outside.sh"

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
 # The job of a tick has the variables and the destinations of its function. It fails with a wrong
 # password, which its failure does not show, and a retry gets the corrected one (S28, S30, S31).
 

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: none
 # usage: postgres.sh DIR PORT PASSWORD
 # Becomes a PostgreSQL server on 127.0.0.1 with the user "shop". It creates DIR at its first start.
 # SIGINT stops it.

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """Another API key tries to get at the secret, the jar and the network of functions.
 
 One key owns a program, a handler and a server, each with a secret, a jar and a destination. Another

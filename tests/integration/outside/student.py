@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git junit
 """A student's API key tries to get at the hidden parts of private tasks (S32).
 
 A teacher stores private tasks: with cases, with a checker, with a driver, with tests, and a handler
@@ -16,7 +18,7 @@ import json
 from typing import Any
 
 from attempts import INPUT_FIELDS, Attempts, Key, code_fields
-from fixture import Cluster, release_programs, require_junit
+from fixture import Cluster, release_programs
 
 VERSIONS = ["", "@1", "@2", "@old"]
 SOLUTION = """public class Main { // MARK-solution
@@ -75,7 +77,6 @@ SAMPLE = {"name": "first", "stdin": "open", "expected": "open\n", "sample": True
 HIDDEN = {"name": "MARK-name", "args": ["MARK-arg"], "stdin": "MARK-in", "expected": "MARK-answer"}
 LARGE = b"MARK-large exits"
 
-require_junit()
 old_programs = release_programs("0.2.0")
 cluster = Cluster(gateways=2, settings="runner { slots = 2 }", token="token-of-the-test")
 cluster.gateways[1].programs = old_programs

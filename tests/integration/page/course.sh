@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-console
+# test-needs: chromium npm
 # A teacher and 30 students go through a course in Chromium; see course.mjs.
 . "$(dirname "$0")/../cluster.sh"
 . "$(dirname "$0")/driver.sh"

@@ -42,5 +42,4 @@ drive() {
 	done <"$dir/orders"
 	wait "${pids["driver"]}" || fail "$1"
 	unset 'pids[driver]'
-	for name in "${!pids[@]}"; do node_kill "$name" TERM; done
 }

@@ -1,5 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: none
 # startup.sh [ROUNDS]: measures how soon the web console is usable, beside the console of version 0.2.
 # JSL_PREVIOUS may name an existing build of 0.2.
 JSL_PREVIOUS=${JSL_PREVIOUS:-$("${JSL_SRC:?}/tools/release/previous.sh" 0.2.0)} || exit

@@ -61,6 +61,7 @@ def join_another_cluster(s: Scenario) -> None:
     s.peer(3).stop()
     s.peer(3).config.write_text(s.peer(1).config.read_text())
     expect(not s.peer(3).launch(), "a peer starts with the directory of another cluster")
+    s.peer(3).wait_for_refusal()
     expect("another cluster" in s.peer(3).output(), f"the peer says: {s.peer(3).output()}")
     s.follow({"On the machine": [s.peer(3)]})
     s.peer(3).start()

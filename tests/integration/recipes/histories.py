@@ -4,10 +4,10 @@
 import shutil
 import signal
 
-from fixture import BIN, expect, wait_for
+from fixture import BIN, expect, release_programs, wait_for
 from ledger import Gateway, Ledger, job_request
 from machines import GATEWAY, PEER, Machine
-from scenario import GATEWAY_SECTION, PREVIOUS, Scenario, cluster_section, peer_section, scenario
+from scenario import GATEWAY_SECTION, Scenario, cluster_section, peer_section, scenario
 
 
 def grow(s: Scenario) -> None:
@@ -30,18 +30,9 @@ def stored_files(machine: Machine) -> bytes:
     return b"".join(path.read_bytes() for path in machine.data.rglob("*") if path.is_file())
 
 
-def wait_for_refusal(machine: Machine) -> str:
-    """Waits until the peer stops by itself, and returns its last line."""
-    wait_for(f"peer {machine.id} to stop", lambda: not machine.runs())
-    last = machine.output().splitlines()[-1]
-    expect(machine.processes[PEER].returncode == 1, f"peer {machine.id} ends with: {last}")
-    print(f"note: {last.replace(str(machine.root), '')}")
-    return last
-
-
 def lose_first_disk(s: Scenario, origin: str, gateway: str, bootstrap: bool) -> None:
     """Voter 1 of a grown cluster starts with an empty disk, while the others are down."""
-    s.programs = PREVIOUS / "0.2.0/bin" if origin == "upgraded" else BIN
+    s.programs = release_programs("0.2.0") if origin == "upgraded" else BIN
     grow(s)
     if origin == "upgraded":
         upgrade(s)
@@ -107,7 +98,7 @@ def split_used(s: Scenario, origin: str, gateway: str) -> None:
              lambda: not s.peer(1).runs() or "to FOLLOWING" in s.peer(1).output())
     if s.peer(1).runs():
         s.check("321")
-    expect("history" in wait_for_refusal(s.peer(1)), "voter 1 does not name the reason")
+    expect("history" in s.peer(1).wait_for_refusal(), "voter 1 does not name the reason")
     expect(b"of the stray voter" in stored_files(s.peer(1)), "voter 1 has given up its job")
     s.wait_for_role(2, "LEADING", "FOLLOWING")
     s.ledger.add_some(s.gateway)
@@ -167,7 +158,7 @@ def split_after_growth(s: Scenario, others: str) -> None:
     grow_by_joining(s, others)
     found_again(s, others)
     resume(s, "23")
-    expect("Two histories" in wait_for_refusal(s.peer(1)), "voter 1 does not name the guide")
+    expect("Two histories" in s.peer(1).wait_for_refusal(), "voter 1 does not name the guide")
     expect(b"of the stray voter" in stored_files(s.peer(1)), "voter 1 has given up its job")
     resume(s, others)
     s.front.start(GATEWAY)
@@ -270,7 +261,7 @@ def lost_disks_return(s: Scenario, others: str) -> None:
     (s.peer(3).root / "lost").rename(s.peer(3).data)
     s.peer(3).launch()
     s.ledger.offer_job(s.gateway, "with the old disk")
-    wait_for_refusal(s.peer(3))
+    s.peer(3).wait_for_refusal()
     s.peer(3).data.rename(s.peer(3).root / "lost")
     (s.peer(3).root / "successor").rename(s.peer(3).data)
     for machine in s.peers("23"):

@@ -105,6 +105,7 @@ class Machine:
 
     def launch(self, service: str = PEER, options: str = "") -> bool:
         """Starts the service as its unit does. Returns False if it ends before it is ready."""
+        expect(service not in self.processes, f"{service} at {self.address} has exited unnoticed")
         setting = (self.root / "etc/default" / service).read_text().strip().split("=", 1)[1]
         command = [str(self.programs / service), "--config", "etc/jsl/jsl.conf",
                    "--data-dir", str(self.root / "var/lib/jsl"), "--log-dir", "var/log/jsl",
@@ -136,13 +137,20 @@ class Machine:
             self.after_start()
 
     def stop(self, service: str = PEER) -> None:
-        if self.runs(service):
-            code = self.processes[service].end(signal.SIGTERM)
-            expect(code == 0, f"{service} at {self.address} stops with exit status {code}")
+        if service in self.processes:
+            self.processes.pop(service).stop(f"{service} at {self.address}", signal.SIGTERM)
 
     def kill(self, service: str = PEER) -> None:
         if service in self.processes:
-            self.processes.pop(service).end()
+            self.processes.pop(service).stop(f"{service} at {self.address}", signal.SIGKILL)
+
+    def wait_for_refusal(self) -> str:
+        """Waits until the peer stops by itself, and returns its last line."""
+        wait_for(f"peer {self.id} to stop", lambda: not self.runs())
+        last = self.output().splitlines()[-1]
+        expect(self.processes.pop(PEER).returncode == 1, f"peer {self.id} ends with: {last}")
+        print(f"note: {last.replace(str(self.root), '')}")
+        return last
 
     def lose_disk(self) -> None:
         self.kill()

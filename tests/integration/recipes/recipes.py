@@ -39,6 +39,7 @@ def play(name: str, top: Path) -> int:
     scenario = Scenario(top)
     try:
         SCENARIOS[name](scenario)
+        scenario.shut_down()
         return 0
     except Failure as failure:
         print(" ".join(str(failure).split()))

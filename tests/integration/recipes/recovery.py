@@ -45,6 +45,7 @@ def corrupt_record(s: Scenario, order: str) -> None:
     corrupt(s.peer(3))
     for machine in s.peers(order):
         expect(machine.launch() == (machine.id != 3), f"peer {machine.id}: {machine.output()}")
+    s.peer(3).wait_for_refusal()
     expect("corrupt" in s.peer(3).output(), f"peer 3 says: {s.peer(3).output()}")
     s.write_after_each_start()
     s.follow({"On the voter": [s.peer(3)]})

@@ -1,4 +1,5 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
 # The recipes of doc/operations/recovery.md for lost and damaged voters, in each order of starts.
 exec python3 -B "$JSL_SRC/tests/integration/recipes/recipes.py" 'recovery.*'

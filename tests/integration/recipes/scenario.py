@@ -13,12 +13,11 @@ from pathlib import Path
 from typing import Any
 
 import handbook
-from fixture import BIN, BUILD, Client, expect, wait_for
+from fixture import BIN, Client, expect, wait_for
 from ledger import Gateway, Ledger, job_request
 from machines import GATEWAY, PEER, Machine
 
 SECRET, TOKEN = "s" * 64, "t" * 64
-PREVIOUS = BUILD / "previous"  # has a build of each earlier version
 SCENARIOS: dict[str, Callable[["Scenario"], None]] = {}
 RECIPES_TESTED: set[str] = set()
 
@@ -127,10 +126,16 @@ class Scenario:
         for machine in self.machines.values():
             machine.configure(sections)
 
+    def shut_down(self) -> None:
+        """Fails if a node has exited unnoticed, or does not stop cleanly."""
+        for service in GATEWAY, PEER:
+            for machine in self.machines.values():
+                machine.stop(service)
+
     def end(self) -> None:
         for machine in self.machines.values():
-            machine.kill(PEER)
-            machine.kill(GATEWAY)
+            while machine.processes:
+                machine.processes.popitem()[1].end()
 
     # ---- clusters
 

@@ -2,8 +2,8 @@
 """Upgrades of a running cluster, and the stored files of all released versions.
 
 stored/VERSION.tar.xz has the data directories of a cluster of that version, its configuration, and
-a ledger of their contents. From 0.3.0 on it also has a backup. The scenario `keep` makes that file;
-see doc/internals/releasing.md.
+a ledger of their contents. From 0.3.0 on it also has a backup, and from 0.4.0 on function logs, a
+saved login and a project. The scenario `keep` makes that file; see doc/internals/releasing.md.
 """
 
 import copy
@@ -18,13 +18,18 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
 from backups import restore_at
-from fixture import BIN, SOURCE, expect, wait_for
+from fixture import BIN, SOURCE, expect, release_programs, wait_for
 from ledger import Ledger
 from machines import GATEWAY, PEER
-from scenario import GATEWAY_SECTION, PREVIOUS, Scenario, orders, scenario
+from scenario import GATEWAY_SECTION, Scenario, orders, scenario
 
 STORED = SOURCE / "tests/integration/recipes/stored"
 BACKUP = "10.0.0.99/root/jsl.backup"  # where the recipe "Make a backup" leaves it
+LOGS = "*/var/lib/jsl/function-logs-*"
+PROJECT = "10.0.0.99/root/project"
+IN_PROJECT = """unset JSL_GATEWAY JSL_TOKEN_FILE
+mkdir -p root/project; cd root/project; export JSL_CONFIG_DIR="$PWD/.logins"
+"""
 RELEASED = [line.split()[0] for line in
             (SOURCE / "tools/release/released.txt").read_text().splitlines() if line[0] != "#"]
 
@@ -62,7 +67,7 @@ def clients(s: Scenario, with_runs: bool) -> Iterator[None]:
 
 
 def upgrade(s: Scenario, order: str, with_runs: bool, version: str = RELEASED[-1]) -> None:
-    s.programs = PREVIOUS / version / "bin"
+    s.programs = release_programs(version)
     use_for_long(s)
     s.admin.install()
     if with_runs:
@@ -93,6 +98,14 @@ def epoch(s: Scenario, voter: str) -> int:
     return int(s.metric(s.peer(voter), "jsl_leader_epoch") or 0)
 
 
+def use_log_and_project(s: Scenario) -> None:
+    wait_for("the function's log", lambda: s.gateway.try_send("GET", "/functions/shop/logs").text,
+             lambda log: "a line of the log" in log)
+    s.gateway.retry("DELETE", "/functions/project")
+    s.admin.run("jsl-client deploy", IN_PROJECT)
+    expect(s.gateway.get("/functions/project")["concurrency"] == 5, "jsl.json has lost a setting")
+
+
 @scenario(version=RELEASED)
 def stored(s: Scenario, version: str) -> None:
     """This build opens the files of a release. All that they had is there, and epochs go on."""
@@ -100,6 +113,8 @@ def stored(s: Scenario, version: str) -> None:
                    check=True)
     facts = json.loads((s.top / "facts.json").read_text())
     voters, s.ledger = facts["voters"], Ledger(**copy.deepcopy(facts["ledger"]))
+    if has_project := (s.top / PROJECT).exists():
+        s.use_real_jdk()
     s.set_up([*s.nodes(voters + "G"), s.admin], facts["configuration"])
     s.front.configure(GATEWAY_SECTION)
     for machine in s.peers(voters):
@@ -108,6 +123,8 @@ def stored(s: Scenario, version: str) -> None:
     wait_for("a leader", lambda: epoch(s, voters[0]))
     expect(epoch(s, voters[0]) > facts["epoch"], f"the epoch was {facts['epoch']} before")
     s.check(voters)
+    if has_project:
+        use_log_and_project(s)
     s.check_after_power_cut(s.peers(voters))
     if (s.top / BACKUP).exists():
         s.ledger = Ledger(**facts["ledger"])
@@ -121,6 +138,12 @@ def fill_and_back_up(s: Scenario, voters: str) -> None:
     s.ledger.run_job(s.gateway)
     s.ledger.add_file(s.gateway)
     s.ledger.add_handler(s.gateway)
+    s.ledger.add_application(s.gateway)
+    s.admin.run(f"""jsl-client init project --concurrency 5 --memory-mb 128 --hibernate
+        jsl-client login kept {s.gateway.url()} <../../etc/jsl/token""", IN_PROJECT)
+    use_log_and_project(s)
+    wait_for("the log on disk", lambda: any("a line of the log" in path.read_text()
+                                            for path in s.top.glob(f"{LOGS}/shop.*/*.jsonl")))
     s.check(voters)
     s.follow({}, "Make a backup")
     s.wait_for_copies(voters)
@@ -139,6 +162,7 @@ def keep(s: Scenario) -> None:
     s.end()
     (s.top / "facts.json").write_text(json.dumps(facts, indent=1))
     directories = [machine.data.relative_to(s.top) for machine in s.peers(voters)]
+    directories += [path.relative_to(s.top) for path in (s.top / PROJECT, *s.top.glob(LOGS))]
     for journal in s.top.glob("*/var/lib/jsl/peer-*/journal-*"):
         subprocess.run(["fallocate", "--dig-holes", journal], check=True)
     subprocess.run(["tar", "--sparse", "--sort=name", "--owner=0", "--group=0", "--numeric-owner",

@@ -1,5 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 # The store of an earlier version is upgraded node by node, under load.
 "$JSL_SRC/tools/release/previous.sh" || exit
 "$JSL_SRC/tools/release/previous.sh" 0.2.0 || exit

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """Calls of functions while the only voter is down. The test advances the nodes' clocks."""
 
 import os

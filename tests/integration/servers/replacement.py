@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """usage: replacement.py [TEST...]
 
 A worker starts an instance before it stops the one that it replaces (W9, W14, W15).

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 """Peers restart while a slowly starting server gets calls. None fails or waits for a start."""
 
 import contextlib

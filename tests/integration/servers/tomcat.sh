@@ -1,5 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: tomcat
 # A jar with embedded Tomcat runs unchanged as a server (W13), scales to zero and comes back.
 # A worker that stops waits for the shutdown hooks of its servers.
 . "$(dirname "$0")/../cluster.sh"
@@ -7,7 +9,6 @@
 
 CALLS=1000 # Tomcat closes a connection after 100
 
-has_tomcat || skip "libtomcat10-embed-java or libjakarta-annotation-api-java is not installed"
 cluster_init 1
 peer_start 1
 gateway_start

@@ -5,8 +5,6 @@
 TOMCAT_CORE=/usr/share/java/tomcat10-embed-core.jar           # of libtomcat10-embed-java
 TOMCAT_ANNOTATIONS=/usr/share/java/jakarta-annotation-api.jar # of libjakarta-annotation-api-java
 
-has_tomcat() { [ -f "$TOMCAT_CORE" ] && [ -f "$TOMCAT_ANNOTATIONS" ]; }
-
 # tomcat_jar FILE: writes a jar that `PORT=8080 java -jar FILE` runs. GET /?NAME greets, and POST
 # answers with its body.
 tomcat_jar() {

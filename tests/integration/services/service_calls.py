@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """S47, W22: what a function can reach through `services`, and what its target sees."""
 
 import unittest

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 """W22: one function calls another under load, while the target and the gateways change.
 
 The load enters through the first gateway, and the nested calls use both gateways.

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """S28, S47: which runs get the services of a function, and to whom the services lead."""
 
 import subprocess

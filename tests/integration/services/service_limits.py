@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """W22: calls between functions at the limits of the only gateway, and while it stops."""
 
 import unittest

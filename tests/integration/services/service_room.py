@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """W3, W8: the target of a nested call starts although its caller holds what it needs."""
 
 import os

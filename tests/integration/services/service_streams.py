@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """W22: streams, WebSocket and idle connections between functions."""
 
 import socket

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 """S46, S47: services while a cluster of 0.3 is upgraded, and when old nodes return.
 
 JSL_PREVIOUS may name an existing build of 0.3.

@@ -1,14 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-apps
+# test-needs: h2 jackson
 # A zip of 50 MB with Debian's Jackson and H2 is deployed and called. It still runs after all
 # processes were killed and a voter lost its disk, after that voter became the only one with the
 # file, and after a backup was restored.
 . "$(dirname "$0")/../cluster.sh"
 
 libraries=(/usr/share/java/{jackson-{annotations,core,databind},h2}.jar)
-for jar in "${libraries[@]}"; do
-	[ -f "$jar" ] || skip "$jar is missing: install libjackson2-databind-java and libh2-java"
-done
 client() { "$JSL_BIN/jsl-client" -g "$url" "$@"; }
 
 build_zip() {

@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# jsl-peer --restore refuses each kind of bad file before it writes, and restores the backups of all
-# releases. backups/RELEASE.json is what contents.py dumps of backups/RELEASE.backup. A release that
-# changes the format adds a pair; no backup there is ever replaced.
+# test-tags: ci
+# jsl-peer --restore refuses each kind of bad file before it writes, and restores backups of 0.3.
+# backups/NAME.json is what contents.py dumps of backups/NAME.backup; no backup there is ever
+# replaced. ../recipes/stored has a backup of each later release.
 . "$(dirname "$0")/../cluster.sh"
 
 backups=$(dirname "$0")/backups

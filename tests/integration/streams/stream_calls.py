@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
 """W21: streamed calls and WebSockets on a healthy cluster, also with bad input."""
 
 import socket

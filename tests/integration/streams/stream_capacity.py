@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """A worker's low limit of open files moves WebSockets to further instances, and pages load."""
 
 import resource

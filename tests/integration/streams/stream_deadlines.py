@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """Open streams at instances that are full, or that have to stop (W20)."""
 
 import itertools

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 """W5, W21: JVMs and nodes fail in mid-stream. No cut body looks complete, and no POST runs twice.
 
 The function has `repeat`, so only its streams keep a call from running again.

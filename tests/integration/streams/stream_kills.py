@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
 """Workers and gateways die in mid-stream. No cut body looks complete, and no POST runs twice.
 
 The function has a single instance, so its counters show each run. After the loss of a worker, a

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-upgrades
+# test-needs: git
 """S17, S46, W21: streams while a cluster of 0.3 is upgraded.
 
 The cluster has one voter, a worker without a vote, and a gateway of each version.

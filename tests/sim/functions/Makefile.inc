@@ -1,5 +1,5 @@
 # The simulator of warm functions: routers and pools.
-sim_tests += %D%/test_sim_functions
+c_tests += %D%/test_sim_functions
 %C%_test_sim_functions_LDADD = lib/app/functions/libjsl-functions.la $(LDADD)
 %C%_test_sim_functions_SOURCES = \
 	%D%/cluster.c \

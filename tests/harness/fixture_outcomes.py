@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
 """The fixture turns failures into a failed test, and leaves no node running.
 
 Each case is a small test in a process of its own. It starts only a gateway, so it needs no JVM.

@@ -1,0 +1,103 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci plain
+# test-needs: git
+"""The features of the previous release keep working at each stage of an upgrade, in both orders.
+
+A feature adds its functions to FUNCTIONS, and a check to use_features(). upgrade.sh upgrades
+several voters under load. JSL_PREVIOUS may name an existing build of the previous release.
+"""
+
+import unittest
+from pathlib import Path
+from typing import Any
+
+from fixture import BIN, Cluster, Node, read_events, release_programs, wait_for
+from fixture.sleep import instances
+from fixture.streams import SERVER, WebSocket, checksum, pattern
+
+
+def handler(file: str) -> dict[str, Any]:
+    path = Path(__file__).parent / file
+    return {"source": path.read_text(), "handler": path.stem}
+
+
+COUNTER = """public class Counter {
+    int calls;
+    public int handle() { System.out.println("call " + ++calls); return calls; }
+}"""
+FUNCTIONS: dict[str, dict[str, Any]] = {
+    "shop": handler("api/Surroundings.java") | {
+        "domains": ["shop.test"], "jvm_options": ["-Dstage=old"], "limits": {"disk_mb": 64}},
+    "caller": handler("services/Caller.java") | {"services": ["shop"]},
+    "streams": SERVER | {"stream": True, "max_body_mb": 10},
+    "counter": {"source": COUNTER, "handler": "Counter::handle", "hibernate": True, "idle_ms": 1000,
+                "max_instances": 1},
+}
+LARGE = pattern(9 << 20)
+
+
+class Upgrade(unittest.TestCase):
+    def setUp(self) -> None:
+        self.cluster = self.enterContext(Cluster(programs=release_programs(), secret=True).start())
+        self.api = self.cluster.gateway.client.with_new_key("ann", hosting=True, domains=["*.test"])
+        for name, fields in FUNCTIONS.items():
+            self.api.ok("PUT", f"/functions/{name}", fields)
+        self.stage = "old"
+
+    def check_application(self) -> None:
+        wanted = f"disk=64 stage={self.stage}"
+        self.assertIn(wanted, self.api.retry("GET", "/", Host="shop.test").text)
+        nested = self.api.retry("GET", "/fn/caller/url?http://shop.jsl.internal/")
+        self.assertIn(wanted, nested.text)
+
+    def check_release(self, stage: str) -> None:
+        self.stage = stage
+        self.api.ok("PATCH", "/functions/shop", {"jvm_options": [f"-Dstage={stage}"]})
+        self.check_application()
+
+    def check_streams(self) -> None:
+        self.assertEqual(checksum(LARGE), self.api.ok("POST", "/fn/streams/upload", LARGE).text)
+        with self.api.open("GET", "/fn/streams/events") as endless:
+            self.assertEqual({"data": "0"}, next(read_events(endless)))
+        with WebSocket(self.api, "/fn/streams/ws") as websocket:
+            self.assertEqual(b"hello", websocket.ask(b"hello"))
+
+    def check_hibernation_and_log(self) -> None:
+        calls = self.api.ok("GET", "/fn/counter/").json
+        cursor = self.api.ok("GET", "/functions/counter/logs").json["next"]
+        wait_for("the counter to sleep", lambda: instances(self.cluster, "counter"),
+                 lambda found: [i["state"] for i in found] in (["sleeping"], ["frozen"]))
+        response = self.api.ok("GET", "/fn/counter/")
+        self.assertEqual((calls + 1, "true"), (response.json, response.headers["JSL-Woken"]))
+        wait_for("the call in the log",
+                 lambda: self.api.ok("GET", f"/functions/counter/logs?since={cursor}").text,
+                 lambda log: f"call {calls + 1}" in log)
+
+    def check_owner(self, stage: str) -> None:
+        stranger = self.cluster.gateway.client.with_new_key(stage, hosting=True)
+        stranger.expect(403, "DELETE", "/functions/shop")
+
+    def use_features(self, stage: str) -> None:
+        self.check_application()
+        self.check_release(stage)
+        self.check_streams()
+        self.check_hibernation_and_log()
+        self.check_owner(stage)
+
+    def upgrade(self, *nodes: Node) -> None:
+        for node in nodes:
+            node.stop()
+            node.programs = BIN
+            self.cluster.start()
+            self.api.retry("GET", "/readyz?for=functions")
+            self.use_features(node.name)
+
+    def test_the_peer_first(self) -> None:
+        self.upgrade(*self.cluster.peers, self.cluster.gateway)
+
+    def test_the_gateway_first(self) -> None:
+        self.upgrade(self.cluster.gateway, *self.cluster.peers)
+
+
+unittest.main()
