@@ -17,11 +17,15 @@ JOB_FIELDS = "id", "label", "status", "created", "ended", "key", "stdout"
 SOURCE_CODE = 'class A { public static void main(String[] a) { System.out.print("runs"); } }'
 HANDLER_CODE = """public class H implements com.sun.net.httpserver.HttpHandler {
     public void handle(com.sun.net.httpserver.HttpExchange x) throws java.io.IOException {
+        System.out.println("a line of the log");
         x.sendResponseHeaders(204, -1);
     }
 }"""
 HANDLER_SETTINGS: dict[str, object] = {
     "access": "owner", "concurrency": 3, "schedule": "0 0 29 2 *"}
+APPLICATION_SETTINGS: dict[str, object] = {
+    "domains": ["shop.test"], "hibernate": True, "jvm_options": ["-Dstage=kept"],
+    "limits": {"disk_mb": 64}, "max_body_mb": 10, "services": ["shop"], "stream": True}
 
 
 class Gateway(Client):
@@ -97,6 +101,21 @@ class Ledger:
         stored = gateway.get(path)
         self.answers[path + "@prod"] = {
             name: stored[name] for name in ("kind", "created", "request", *HANDLER_SETTINGS)}
+
+    def add_application(self, gateway: Gateway) -> None:
+        """Stores fields of store format 3, and lets a function print. This needs a real JDK."""
+        objects: dict[str, dict[str, object]] = {
+            "/keys/host": {"hosting": True, "domains": ["*.test"], "sleeping": 5, "streams": 6},
+            "/keys/student": {"submit_only": True},
+            "/functions/shop": {"source": HANDLER_CODE, "owner": "host"} | APPLICATION_SETTINGS,
+            "/functions/exam": {"cases": [{"expected": "runs"}], "statement": "Print a word.",
+                                "private": True, "deadline": "2099-01-01T00:00:00Z"}}
+        for path, fields in objects.items():
+            gateway.store("PUT", path, fields)
+            stored = gateway.get(path)
+            self.answers[path] = {
+                name: stored[name] for name in ("key", "request", *fields) if name in stored}
+        gateway.ok("GET", "/fn/shop/")
 
     def add_key(self, gateway: Gateway) -> str:
         def made() -> bool:  # A repeated request finds the key, and gets no secret.
