@@ -66,6 +66,8 @@ rm -r "$dir/peer-1" "$dir/stop" "$dir"/state-*
 mv "$dir/lost" "$dir/peer-1"
 start 1
 wait_for "the old disk to stop" grep -q '^fatal: .*keeps its files' "$dir/1.out"
+reap 1
+[ "$exit_status" = 1 ] || fail "the voter with the old disk has the exit status $exit_status"
 rm "$dir/1.out"
 more_answers 100
 check_entries 2 3

@@ -137,15 +137,15 @@ out() {
 # replace NODE BIN: stops the node, starts it with the programs in BIN, and waits until the cluster
 # is well and has answered more requests.
 replace() {
-	local rc=0 before=$EPOCHREALTIME
+	local before=$EPOCHREALTIME
 	understood "$1"
 	case $1 in
 	100) out "${gateway_urls[1]}" ;;
 	101) out "${gateway_urls[0]}" ;;
 	esac
 	kill -TERM "${pids[node-$1]}"
-	wait "${pids[node-$1]}" || rc=$?
-	same "exit status of node $1" 0 $rc
+	reap "node-$1"
+	same "exit status of node $1" 0 "$exit_status"
 	run "$1" "$2"
 	wait_for "all nodes to be well after node $1 was replaced" all_well
 	runs "$1" "$2"
