@@ -166,7 +166,10 @@ static void pick_addrs(struct place *p)
 	}
 }
 
-/* The index of the voter that leads and that all running nodes follow, or -1. */
+/*
+ * The index of the voter that leads and that all running nodes follow, or -1. Their
+ * epochs may differ, because no callback reports that a leader raises its epoch (R10).
+ */
 static int led_by(const struct place *p)
 {
 	int leader = -1;
@@ -175,9 +178,7 @@ static int led_by(const struct place *p)
 		if (!p->out[i] && p->last[i].leads)
 			leader = i;
 	for (int i = 0; leader >= 0 && i < NODES; i++)
-		if (!p->out[i] &&
-		    (p->last[i].leader.id != p->peers[leader].id ||
-		     p->last[i].leader.epoch != p->last[leader].leader.epoch))
+		if (!p->out[i] && p->last[i].leader.id != p->peers[leader].id)
 			return -1;
 	return leader;
 }
