@@ -95,7 +95,8 @@ unpack_proxies() {
 configure_tree() {
 	build_dir=$1
 	shift
-	build_top=$PWD
+	# With a relative path, all checkouts compile the same objects, which a cache can share.
+	build_top=$(realpath -m --relative-to="$build_dir" .)
 	[ -x configure ] || ./bootstrap || return
 	mkdir -p "$build_dir" || return
 	if [ -f "$build_dir/Makefile" ]; then

@@ -54,7 +54,7 @@ install_for() {
 use_compiler_cache() {
 	install_extra ccache
 	CCACHE_DIR=$(python3 -B "$test_lib/content_cache.py" ccache)
-	export CCACHE_DIR CCACHE_BASEDIR=$PWD CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
+	export CCACHE_DIR CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
 	PATH=/usr/lib/ccache:$PATH
 }
 
