@@ -38,4 +38,6 @@ kill -STOP "${pids[lock-102]}"
 passes 102 103
 kill -CONT "${pids[lock-102]}"
 wait_for "the loss at 102" grep -qx "lost printer" "$dir/lock-102.out"
+reap lock-102
+[ "$exit_status" = 1 ] || fail "the exit status after the loss is $exit_status"
 echo "ok: the tokens grew"
