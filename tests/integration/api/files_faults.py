@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 """usage: files_faults.py [TEST...]
 
 F5, F6: uploads and downloads with three voters, while nodes are paused and killed. All tests run

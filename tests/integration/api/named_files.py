@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 """usage: named_files.py [TEST...]
 
 Names stored files in the requests to a real gateway, and checks who may use them.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # The record of a voter is damaged, cut, empty or missing. One bad slot loses no promise (R19). In the
 # other cases the voter refuses to start and changes nothing, and its remedy brings all jobs back.
 # shellcheck source=tests/integration/disk/disks.sh

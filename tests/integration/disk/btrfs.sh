@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # test-needs: btrfs
 # Voter 1 lives on btrfs, which gives EIO for a flipped bit, and needs room to overwrite a file. The
 # voter logs the bad read and heals. With a full disk it still votes, also with a record that 0.2 made.

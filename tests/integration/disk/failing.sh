@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # The syncs of a voter fail (faulty_writer.c). It logs the true reason. A failed journal leaves the
 # voter its vote (L11), a record without room waits, and a failed record ends the program.
 # shellcheck source=tests/integration/disk/disks.sh

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # The disk is full when a voter makes a journal file, and when it starts. It says so, takes no room for
 # itself, and goes on without a loss when there is room.
 # shellcheck source=tests/integration/disk/mounts.sh

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # test-needs: ext4
 # The power of all voters is cut again and again while they store jobs. Each time they come back by
 # themselves, with all jobs that were accepted and without those that were deleted.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # Files that programs write (F7, S34), from the request to the client's disk: with cases, for a
 # student, beyond file-mb, without a voter, and after a restore.
 . "$(dirname "$0")/copies.sh"

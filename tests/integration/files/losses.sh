@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # A file that all voters have lost is named, and an upload brings it back. After an accepted loss,
 # a voter keeps the files that are not listed (F4). Many files do not hold up a start (F6).
 . "$(dirname "$0")/copies.sh"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # Voters whose disks are small. An upload that does not fit is refused with its cause, and the
 # journal goes on. A peer that joins gets its vote only when it has had room for the files (F3).
 . "$(dirname "$0")/../needs.sh"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # Workers whose disks are full or read-only leave their jobs to the others (Q16). Health names them,
 # and they recover by themselves. If no worker can run a job, its result says why.
 . "$(dirname "$0")/../needs.sh"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # A backup of a full store under load is restored three times: into the same three voters, beside a
 # gateway that keeps running; as one voter; and as five with bootstrap = no. Each has the same jobs,
 # functions and keys. JSL_TEST_STORE_MB=256 takes the default size of a store.

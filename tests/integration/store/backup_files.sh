@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # A function whose cases name stored files is judged, saved across the death of a leader, and restored
 # at one voter, from which the others copy. Bad backups leave nothing. A lost file is named.
 # JSL_TEST_LINES=25000000 makes files of 225 MB.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # One key floods each resource of the store, while another key and an administrator are served; see
 # floods.py. The log names the administrator of each change.
 . "$(dirname "$0")/../cluster.sh"

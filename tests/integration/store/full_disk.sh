@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
-# test-tags: long-storage
+# test-tags: long-cluster
 # Three voters store jobs of 4 MB with 1 MB of output. When their disk is full, new jobs are refused
 # with the reason, and stored ones can be read. With room again, the refused job runs once. Then two
 # voters lose their directories, and the store comes back from the third as

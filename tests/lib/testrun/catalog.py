@@ -11,8 +11,7 @@ from pathlib import Path
 from .needs import NEEDS
 
 SHARDS = [f"long-{name}" for name in (
-    "apps", "cluster", "console", "functions", "models", "quiet", "runner", "soak", "storage",
-    "upgrades")]
+    "apps", "cluster", "console", "functions", "models", "quiet", "runner", "soak", "upgrades")]
 TIERS = ["check", "ci", "style", *SHARDS]
 TAGS = [*TIERS, "alone", "plain", "smoke"]
 NO_TEST = "none"
