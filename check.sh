@@ -103,7 +103,6 @@ run() {
 	results=$(tree_of "$1")/tests/results
 	rm -f "$results"*
 	echo "== $1"
-	install_for "$@"
 	limited "$log" ./check.sh --part "$@" || rc=$?
 	echo "== $1: $((SECONDS - start)) s"
 	if [ -f "$results" ]; then
@@ -164,7 +163,10 @@ run_failed() {
 		[ -d "$tree" ] || continue
 		tests=$(cd "$tree" && testrun failing)
 		# shellcheck disable=SC2086
-		[ -z "$tests" ] || run $name $tests
+		if [ -n "$tests" ]; then
+			install_for $name $tests
+			run $name $tests
+		fi
 	done
 	[ -s build/times ] || echo "No test has failed in its last run."
 }
@@ -253,7 +255,9 @@ if [ "$mode" = --ci ]; then
 	export CI=true # a test that lacks a package then fails
 	export ANALYZER_NODES=$CI_ANALYZER_NODES
 fi
+# An installation can upgrade system headers, which would outdate what earlier parts have cached.
 install_missing
+for name in $parts; do install_for "$name" "${patterns[@]}"; done
 use_compiler_cache
 case $mode in
 --failed) run_failed ;;

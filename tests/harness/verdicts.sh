@@ -12,7 +12,8 @@ cp -r --no-preserve=mode tests/lib/parts.sh tests/lib/content_cache.py tests/lib
 	tests/lib/testrun "$tmp/tests/lib"
 cp tools/release/skips.txt "$tmp/tools/release"
 cd "$tmp" || exit 1
-printf '%s() { :; }\n' install_missing install_extra configure_tree build >tests/lib/build.sh
+printf '%s() { :; }\n' install_missing configure_tree build >tests/lib/build.sh
+echo 'install_extra() { echo installs; }' >>tests/lib/build.sh
 export PATH="$tmp/bin:$PATH" JSL_SRC="$tmp" JSL_BUILD="$tmp/build/plain" JSL_CACHE="$tmp/build/cache"
 
 # script FILE TEXT
@@ -57,6 +58,7 @@ expect 1 '^analyze .*FAILED' --ci lint
 script bin/make 'echo "made $4"'
 expect 0 '^made mutants' --release
 expect 0 '^6 passed, 0 failed' --ci
+! sed -n '/^== /,$p' out | grep -q '^installs' || echo "CI installs between its parts" >>bad
 expect 2 'positive number' --minutes 0
 for lint in 'exit 1' 'exec tail -f /dev/null'; do
 	script bin/make "[ \$4 != style ] || $lint"
