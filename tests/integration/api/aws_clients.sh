@@ -46,5 +46,7 @@ confined JSL_TOKEN_FILE=<(echo "$key") jsl-client deploy zipped app.zip --handle
 confined AWS_SESSION_TOKEN="$key" node "$dir/aws_clients.mjs" || fail "aws_clients.mjs"
 confined AWS_SESSION_TOKEN="$key" PEER_PID="${pids[peer-1]}" /usr/bin/python3 -B "$api/aws_clients.py" ||
 	fail "aws_clients.py"
+reap peer-1
+same "the exit status of the peer, which aws_clients.py kills" 137 "$exit_status"
 node_kill gateway TERM
 ! grep -rF "$key" "$dir/log" "$dir"/*.out || fail "a log has the key"
