@@ -18,7 +18,7 @@
 #define IDLE_S	  60
 #define STARTUP_S 8
 
-enum state { EMPTY, STARTING, SLEEPING, RUNNING, DEAD, SILENT };
+enum state { EMPTY, FETCHING_CODE, STARTING, SLEEPING, RUNNING, DEAD, SILENT };
 
 static struct {
 	struct jsl_router *router;
@@ -27,6 +27,7 @@ static struct {
 	enum state states[WORKERS];
 	enum jsl_refusal refusals[WORKERS]; /* of calls */
 	uint64_t now_us, queue_us;
+	uint32_t startup_ms;
 	unsigned starts, wakes, probes;
 } w;
 
@@ -58,6 +59,7 @@ static void begin(uint32_t max_instances)
 	memset(&w, 0, sizeof(w));
 	w.router = jsl_router_new(1);
 	w.now_us = 1000 * SECOND_US;
+	w.startup_ms = STARTUP_S * 1000;
 	w.version = (struct jsl_version_settings){.number = 1,
 						  .hibernate = true,
 						  .concurrency = 1,
@@ -99,7 +101,7 @@ static struct jsl_message_answer answer_of(size_t rank, enum jsl_refusal refusal
 		.ready = state == RUNNING,
 		.healthy = state == RUNNING,
 		.sleeping = state == SLEEPING,
-		.startup_ms = STARTUP_S * 1000,
+		.startup_ms = w.startup_ms,
 		.queue_us = w.queue_us,
 	};
 }
@@ -112,7 +114,7 @@ static void reply_to_probe(const struct jsl_router_action *a)
 	w.probes++;
 	if (state == SILENT)
 		return;
-	if (a->probe.wanted > 0 && state != STARTING)
+	if (a->probe.wanted > 0 && state != STARTING && state != FETCHING_CODE)
 		run_instance(rank_of(a->worker));
 	answer = answer_of(rank_of(a->worker), 0);
 	jsl_router_probed(w.router, w.now_us, a->worker, w.version.number,
@@ -399,34 +401,38 @@ START_TEST(without_hibernation_the_part_returns_to_the_order)
 }
 END_TEST
 
-/* The only ready instance has taken a minute for a call, and now runs @running. */
-static void begin_with_slow_instance(struct jsl_router_call *running)
+/* The only ready instance has taken ten minutes for a call, and now runs @running. */
+static void begin_with_slow_instance(struct jsl_router_call *running, enum state other,
+				     uint32_t startup_ms)
 {
 	struct jsl_message_answer slow;
 
 	begin(1);
 	w.version.hibernate = false;
-	w.states[0] = STARTING;
+	w.startup_ms = startup_ms;
+	w.states[0] = other;
 	w.states[1] = RUNNING;
 	begin_call(running);
 	slow = answer_of(1, 0);
-	slow.result.run_us = 60 * SECOND_US;
+	slow.result.run_us = 600 * SECOND_US;
 	ck_assert(jsl_router_answered(w.router, w.now_us, running, &slow));
 	begin_call(running);
 }
 
 /* The time until a call goes to a start, if the ready worker refuses it every @gap_ms. */
-static uint32_t ms_until_start(uint32_t wait_ms, uint32_t gap_ms)
+static uint32_t ms_until_start(enum state other, uint32_t startup_ms, uint32_t wait_ms,
+			       uint32_t gap_ms)
 {
 	struct jsl_router_call running, c = {.wait_ms = wait_ms};
 	struct jsl_message_answer busy;
 	uint32_t ms = 0;
 
-	begin_with_slow_instance(&running);
+	begin_with_slow_instance(&running, other, startup_ms);
 	busy = answer_of(1, JSL_REFUSAL_BUSY);
 	busy.room = 0;
 	ck_assert_int_eq(jsl_router_call(w.router, w.now_us, &w.version, &c), 0);
 	for (take_actions(); rank_of(c.worker) == 1; take_actions()) {
+		ck_assert_uint_eq(c.patience_ms, 500);
 		ms += gap_ms;
 		w.now_us += gap_ms * UINT64_C(1000);
 		ck_assert(!jsl_router_answered(w.router, w.now_us, &c, &busy));
@@ -439,13 +445,29 @@ static uint32_t ms_until_start(uint32_t wait_ms, uint32_t gap_ms)
 
 START_TEST(w2_an_estimate_alone_binds_no_call_to_a_start)
 {
-	ck_assert_uint_eq(ms_until_start(60000, 500), STARTUP_S * 1000 - 500);
-	ck_assert_uint_eq(ms_until_start(4000, 500), 1000);
-	ck_assert_uint_eq(ms_until_start(60000, 1), 1); /* the queue is full */
+	ck_assert_uint_eq(ms_until_start(STARTING, 8000, 60000, 500), 7500);
+	ck_assert_uint_eq(ms_until_start(STARTING, 8000, 4000, 500), 1000);
+	ck_assert_uint_eq(ms_until_start(STARTING, 8000, 2000, 500), 500);
+	ck_assert_uint_eq(ms_until_start(STARTING, 8000, 60000, 1), 1); /* a full queue */
+}
+END_TEST
+
+START_TEST(w2_a_call_waits_for_a_slow_start_only_as_its_last_chance)
+{
+	ck_assert_uint_eq(ms_until_start(STARTING, 50000, 60000, 500), 49500);
+	ck_assert_uint_eq(ms_until_start(STARTING, 90000, 60000, 500), 57000);
+}
+END_TEST
+
+START_TEST(w2_a_call_returns_in_time_for_a_start_that_has_not_begun)
+{
+	ck_assert_uint_eq(ms_until_start(FETCHING_CODE, 90000, 60000, 500), 57000);
 }
 END_TEST
 
 SUITE_MAIN("router_sleep", w2_an_estimate_alone_binds_no_call_to_a_start,
+	   w2_a_call_waits_for_a_slow_start_only_as_its_last_chance,
+	   w2_a_call_returns_in_time_for_a_start_that_has_not_begun,
 	   a_new_gateway_finds_the_sleeper_and_stays_there,
 	   a_running_instance_comes_before_a_sleeper,
 	   a_sleeper_comes_before_a_start_that_has_begun,

@@ -11,6 +11,8 @@
 
 /* Calls stop waiting for the reply to a probe after this time. */
 #define SEARCH_US JSL_ROUTER_DOUBT_US
+/* A call with less of its wait left may not return from a busy worker in time. */
+#define LAST_CHANCE_MS 3000
 
 /* The best seat with a ready instance, or NULL. */
 static struct jsl_seat *find_ready(const struct jsl_seating *s)
@@ -61,6 +63,18 @@ static bool search(struct jsl_seating *s, uint64_t now_us, uint64_t since_us)
 	return pending && now_us < since_us + SEARCH_US;
 }
 
+/* By the estimates, a start at @best ends before @ready has a free place. */
+static bool is_start_sooner(const struct jsl_seat *best, const struct jsl_seat *ready)
+{
+	return !best->unhealthy && ready->wait_us >= ready->seating->startup_us;
+}
+
+static bool risks_refusal(const struct jsl_router_call *c, uint64_t waited_ms)
+{
+	return c->repulses > 0 ||
+	       (waited_ms >= c->wait_ms / 4 && waited_ms + LAST_CHANCE_MS >= c->wait_ms);
+}
+
 /*
  * A call that waits for a start cannot come back, and the slow first calls of a JVM
  * inflate the estimates. So @c first tries the ready seats for about as long as a start
@@ -71,20 +85,17 @@ static bool has_tried_enough(const struct jsl_router_call *c, uint64_t now_us)
 	uint64_t waited_us = now_us - c->since_us;
 
 	return waited_us + JSL_SEATING_START_US >= c->seating->startup_us ||
-	       waited_us / 1000 >= c->wait_ms / 4 || c->repulses > 0 ||
-	       !JSL_RULE(W2_TRY_READY);
+	       risks_refusal(c, waited_us / 1000) || !JSL_RULE(W2_TRY_READY);
 }
 
 /* True if @c should wait for a start at @best although @ready has instances. */
 static bool prefers_start(const struct jsl_router_call *c, uint64_t now_us,
 			  const struct jsl_seat *best, const struct jsl_seat *ready)
 {
-	if (best->unhealthy)
-		return false;
 	/* Only a call starts an instance on a worker of 0.3. */
 	if (!jsl_roster_takes_probes(best->worker))
-		return best->invited || ready->wait_us > 0;
-	return ready->wait_us >= c->seating->startup_us && has_tried_enough(c, now_us);
+		return !best->unhealthy && (best->invited || ready->wait_us > 0);
+	return is_start_sooner(best, ready) && has_tried_enough(c, now_us);
 }
 
 /*
@@ -107,6 +118,7 @@ struct jsl_choice jsl_readiness_choose(const struct jsl_router_call *c, uint64_t
 {
 	struct jsl_seating *s = c->seating;
 	struct jsl_seat *best = jsl_seating_best(s, now_us), *ready;
+	bool interim;
 
 	if (best != NULL && best->healthy > 0)
 		return (struct jsl_choice){.seat = best};
@@ -122,8 +134,9 @@ struct jsl_choice jsl_readiness_choose(const struct jsl_router_call *c, uint64_t
 		return (struct jsl_choice){.searching = true};
 	if (ready == NULL || (best != NULL && prefers_start(c, now_us, best, ready)))
 		return (struct jsl_choice){.seat = best};
-	return (struct jsl_choice){.seat = ready,
-				   .interim = best != NULL && jsl_seat_is_starting(best)};
+	interim = best != NULL &&
+		  (jsl_seat_is_starting(best) || is_start_sooner(best, ready));
+	return (struct jsl_choice){.seat = ready, .interim = interim};
 }
 
 /* ---- calls with a stream ---- */

@@ -17,7 +17,7 @@
 struct jsl_choice {
 	struct jsl_seat *seat; /* NULL: the call has to wait */
 	bool searching;	       /* it waits for the replies to probes */
-	bool interim;	       /* a better seat is starting an instance */
+	bool interim;	       /* a better seat is starting an instance, or should be */
 };
 
 /** Choose for @c, which has been searching since @since_us. It may change n_seats. */
