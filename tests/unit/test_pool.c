@@ -106,6 +106,24 @@ START_TEST(full_cores_get_an_instance_for_calls_that_wait_for_io)
 }
 END_TEST
 
+START_TEST(a_version_is_blocked_while_idle_calls_hold_all_slots)
+{
+	begin();
+	SETTINGS(1).concurrency = 2;
+	warm(1);
+	for (int calls = 1; calls <= 2; calls++) {
+		call(1, 10000);
+		for (int i = 0; i < 4; i++) {
+			jsl_pool_sample_cpu(now_us(), w.jvms[0].instance, 0);
+			pass(250);
+		}
+		ck_assert(jsl_pool_version_info(w.pool, 1).blocked_on_io == (calls == 2));
+	}
+	jsl_pool_sample_cpu(now_us(), w.jvms[0].instance, 400000);
+	ck_assert(!jsl_pool_version_info(w.pool, 1).blocked_on_io);
+}
+END_TEST
+
 START_TEST(calls_go_to_the_oldest_instance_and_the_others_end)
 {
 	begin();
@@ -798,6 +816,7 @@ SUITE_MAIN("pool", a_probe_starts_the_wanted_instances_once,
 	   long_calls_get_instances_up_to_the_part,
 	   a_short_queue_that_lasts_gets_an_instance, full_cores_get_only_first_instances,
 	   full_cores_get_an_instance_for_calls_that_wait_for_io,
+	   a_version_is_blocked_while_idle_calls_hold_all_slots,
 	   calls_go_to_the_oldest_instance_and_the_others_end,
 	   owners_take_turns_on_the_cores, a_busy_owner_does_not_keep_its_turn,
 	   starts_that_hang_delay_others_by_seconds_only,

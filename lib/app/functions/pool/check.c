@@ -89,6 +89,18 @@ struct jsl_pool_instance_info jsl_pool_instance_info(const struct jsl_pool_insta
 	};
 }
 
+static bool is_blocked_on_io(const struct jsl_pool_version *v)
+{
+	jsl_list_foreach (it, &v->instances) {
+		const struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (jsl_pool__takes_calls(i) &&
+		    (i->running < v->settings.concurrency || !i->waits_for_io))
+			return false;
+	}
+	return v->in_state[POOL_SERVING] > 0;
+}
+
 struct jsl_pool_version_info jsl_pool_version_info(const struct jsl_pool *p,
 						   uint64_t number)
 {
@@ -104,6 +116,7 @@ struct jsl_pool_version_info jsl_pool_version_info(const struct jsl_pool *p,
 	info.unhealthy = info.ready - pool_healthy(v);
 	info.relapses = v->relapses.count;
 	info.unable = v->unable;
+	info.blocked_on_io = is_blocked_on_io(v);
 	/* A start that only a probe wanted may never be tried again. */
 	needed = jsl_max(jsl_max(info.minimum, info.ready), v->fails_calls);
 	if (v->with_flaw[POOL_FLAWLESS] < needed && v->revision >= v->settings.revision)

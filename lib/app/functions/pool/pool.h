@@ -193,6 +193,8 @@ struct jsl_pool_version_info {
 	uint32_t outdated, unhealthy;
 	/* What prevents a start: JSL_POOL_NO_MEMORY, JSL_POOL_OWNER_LIMIT or 0. */
 	enum jsl_pool_rejection shortage;
+	/* All slots of its instances are held by calls that use hardly any CPU. */
+	bool blocked_on_io;
 };
 
 /** The leader's request for the instances of an uncommitted revision (W14). */
