@@ -8,7 +8,7 @@ AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-dist-gzip dist-xz -Wall -Werror
 AM_SILENT_RULES([yes])
 
 # libtool current:revision:age -- see "Versions" in doc/internals/releasing.md.
-AC_SUBST([LIBJSL_VERSION_INFO], [3:1:3])
+AC_SUBST([LIBJSL_VERSION_INFO], [4:0:4])
 
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC

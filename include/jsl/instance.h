@@ -46,6 +46,9 @@ extern "C" {
 #define JSL_INSTANCE_START_MS_MAX    600000 /**< Most time for a start, in ms. */
 #define JSL_INSTANCE_LINE_MAX	     8192   /**< Most bytes of a line of output. */
 
+/** A start that has to wait for processors may take this many times its start_ms. */
+#define JSL_INSTANCE_START_FACTOR 3
+
 #define JSL_THREAD_DUMP_BYTES_MAX (1u << 20) /**< Most bytes of a thread dump. */
 #define JSL_THREAD_DUMP_MS	  5000	     /**< The timeout of a thread dump, in ms. */
 
@@ -156,7 +159,8 @@ struct jsl_instance_opts {
 	uint32_t concurrency;
 	/**
 	 * Time until the handler's constructor has returned or the server is ready, in
-	 * ms; 0: a minute. The runner lowers it to JSL_INSTANCE_START_MS_MAX.
+	 * ms; 0: a minute. The runner lowers it to JSL_INSTANCE_START_MS_MAX. The time in
+	 * which the start waits for a processor is added; see JSL_INSTANCE_START_FACTOR.
 	 */
 	uint32_t start_ms;
 	/**
@@ -269,6 +273,33 @@ JSL_API int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,
 JSL_API void jsl_instance_free(struct jsl_instance *i);
 
 /**
+ * Suspends a starting instance: its processes are stopped, and start_ms does not count.
+ * If it has no JVM yet, it is still compiled and unpacked, and stops when it gets the
+ * JVM. An instance that has just become ready resumes by itself, and on_ready is called
+ * as usual. In any other state this does nothing.
+ *
+ * @param i the instance
+ */
+JSL_API void jsl_instance_suspend_start(struct jsl_instance *i);
+
+/**
+ * Continues a suspended start. In any other state this does nothing.
+ *
+ * @param i the instance
+ */
+JSL_API void jsl_instance_resume_start(struct jsl_instance *i);
+
+/**
+ * Returns the time of the start in which at least one thread was running or waiting for a
+ * processor. Threads are sampled every 25 ms, and all the time before the instance has a
+ * JVM counts. The number does not grow during a suspension or after the start.
+ *
+ * @param i the instance
+ * @return µs
+ */
+JSL_API uint64_t jsl_instance_runnable_us(const struct jsl_instance *i);
+
+/**
  * Gives a call to a ready instance. The calls of one pass of the loop reach the JVM in
  * one write.
  *
@@ -356,6 +387,19 @@ JSL_API int jsl_instance_wake(struct jsl_instance *i);
 JSL_API void jsl_instance_abort_streams(struct jsl_instance *i, const char *why);
 
 /**
+ * Ends the oldest event streams and WebSockets with JSL_STATUS_CANCELLED, until at most
+ * keep streamed calls are open. Downloads and uploads count as open, but are never ended.
+ * A call that has been ended no longer counts, even if its on_answer is still due.
+ *
+ * @param i    the instance
+ * @param keep the number of streams that may stay open
+ * @param why  the message of their results (copied)
+ * @return the number of streams that were ended
+ */
+JSL_API uint32_t jsl_instance_shed_streams(struct jsl_instance *i, uint32_t keep,
+					   const char *why);
+
+/**
  * Returns the max_streams that is in effect, from on_ready on. It is lower than the
  * option if this process's hard limit of open files or the sandbox's ports do not
  * suffice.
@@ -411,7 +455,7 @@ JSL_API const char *jsl_instance_warning(const struct jsl_instance *i);
  *             JSL_THREAD_DUMP_BYTES_MAX bytes, which need not be valid UTF-8
  * @param arg  passed to done
  * @return 0, or an error, and then done is not called:
- *  - -EAGAIN: the instance has no JVM yet;
+ *  - -EAGAIN: the instance has no JVM yet, or its start is suspended;
  *  - -ESHUTDOWN: its JVM has ended;
  *  - -EHOSTDOWN: it hibernates, and a thread dump does not wake it;
  *  - -EBUSY: too many requests are waiting;

@@ -36,6 +36,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/lines.c %D%/instance/lines.h \
 	%D%/instance/sleep.c %D%/instance/sleep.h \
 	%D%/instance/sleep_sequence.c %D%/instance/sleep_sequence.h \
+	%D%/instance/start.c \
 	%D%/instance/stream_frames.c \
 	%D%/instance/streamed.c %D%/instance/streamed.h \
 	%D%/instance/streams.c %D%/instance/streams.h \
@@ -51,6 +52,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/job/program.c %D%/job/program.h \
 	%D%/job/run.c %D%/job/run.h \
 	%D%/job/spec.c %D%/job/spec.h \
+	%D%/job/start_clock.c %D%/job/start_clock.h \
 	%D%/job/unpacker.c %D%/job/unpacker.h \
 	%D%/jvm/command.c %D%/jvm/command.h \
 	%D%/jvm/command_args.c \
@@ -102,7 +104,7 @@ pkglibexec_PROGRAMS += %D%/jsl-pager
 pkglibexec_PROGRAMS += %D%/jsl-box
 %C%_jsl_box_SOURCES = %D%/box/jsl-box.c %D%/box/set_up.c %D%/box/class_files.c \
 	%D%/box/feed.c %D%/box/filter.c %D%/box/filter_table.c %D%/box/filter_table.h \
-	%D%/box/spool.c %D%/box/view.c \
+	%D%/box/demand.c %D%/box/spool.c %D%/box/view.c \
 	%D%/box/environment.c %D%/box/filter_application.c %D%/box/locks.c \
 	%D%/box/drop.c %D%/box/sleep.c %D%/box/reached.c %D%/box/watchers.c \
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \

@@ -86,7 +86,7 @@ START_TEST(a_trial_has_the_time_of_a_start)
 	ck_assert_msg(f.status == JSL_STATUS_OK, "%s", f.message);
 	f.limits.wall_ms = 200;
 	run(&f, STARTS("Thread.sleep(1000000);"));
-	ck_assert_str_eq(f.message, "Wall time limit exceeded: 200 ms");
+	expect_part(f.message, "Wall time limit exceeded: 200 ms. It was mostly ");
 	fixture_deinit(&f);
 }
 END_TEST

@@ -4,6 +4,7 @@
 
 #include "config.h"
 
+#include "base/clock.h"
 #include "instance_fixture.h"
 #include "processes.h"
 #include "runner/instance/health.h"
@@ -111,6 +112,27 @@ START_TEST(w13_a_server_that_ignores_the_probe_is_ready_with_a_warning)
 }
 END_TEST
 
+START_TEST(w13_a_suspension_does_not_shorten_the_wait_for_the_probe)
+{
+	struct instance t;
+	struct fixture f;
+	uint64_t resumed_us;
+
+	if (!instance_init(&t, &f))
+		return;
+	t.opts.start_ms = START_MS;
+	BEGIN(&t, "mute", .http_probe = 1);
+	wait_log(&t, "loaded");
+	jsl_instance_suspend_start(t.i);
+	poll(NULL, 0, START_MS);
+	resumed_us = jsl_now_us();
+	jsl_instance_resume_start(t.i);
+	wait_ready(&t);
+	ck_assert_uint_gt(jsl_now_us() - resumed_us, START_MS * 1000 / 4);
+	instance_deinit(&t);
+}
+END_TEST
+
 START_TEST(w13_a_failed_start_says_how_far_the_server_got)
 {
 	struct instance t;
@@ -188,6 +210,7 @@ END_TEST
 
 SUITE_MAIN("runner servers", w13_any_reaction_to_the_probe_shows_readiness,
 	   w13_a_server_that_ignores_the_probe_is_ready_with_a_warning,
+	   w13_a_suspension_does_not_shorten_the_wait_for_the_probe,
 	   w13_a_failed_start_says_how_far_the_server_got,
 	   w13_the_health_path_is_checked_beside_the_calls,
 	   w6_a_call_that_times_out_fails_alone)

@@ -247,7 +247,9 @@ START_TEST(an_instance_may_take_a_minute_to_start)
 	ck_assert_ptr_nonnull(busy_jvm());
 	pass(21);
 	ck_assert_ptr_null(busy_jvm());
-	expect_end(&t, JSL_STATUS_TIME_LIMIT, "Start time limit exceeded: 60000 ms");
+	expect_end(&t, JSL_STATUS_TIME_LIMIT,
+		   "Start time limit exceeded: 60000 ms. It was mostly waiting, not "
+		   "computing; check its dependencies, or raise --start-ms");
 	jsl_instance_free(t.i);
 	end();
 }

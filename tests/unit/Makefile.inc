@@ -68,6 +68,7 @@ c_tests += %D%/test_box_filter %D%/test_runner_judgement %D%/test_runner_sockets
 %C%_test_box_filter_LDADD = $(LDADD) $(SECCOMP_LIBS)
 c_tests += %D%/test_box_instance %D%/test_cluster_timeouts
 %C%_test_box_instance_SOURCES = %D%/test_box_instance.c lib/runner/box/instance.c
+c_tests += %D%/test_runner_start_clock
 c_tests += %D%/test_queue_memory
 %C%_test_queue_memory_LDFLAGS = $(AM_LDFLAGS) $(WRAP_MALLOC)
 %C%_test_wire_seal_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS)

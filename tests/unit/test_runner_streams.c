@@ -390,6 +390,36 @@ START_TEST(w19_an_abort_also_ends_later_streams)
 }
 END_TEST
 
+static uint32_t shed(uint32_t keep)
+{
+	uint32_t n = jsl_runner__streams_shed(&agent.streams, keep, "why", agent.now_us);
+
+	fake_agent_run(&agent);
+	return n;
+}
+
+START_TEST(w19_only_the_oldest_endless_streams_are_shed)
+{
+	struct fake_call *download, *sending, *events, *tunnel;
+
+	init(4, 4);
+	download = stream(plain);
+	sending = upload(plain);
+	events = call(plain);
+	SEND(events, HEAD, .code = 200, .is_endless = true);
+	tunnel = call(handshake);
+	SEND(tunnel, HEAD, .code = 101);
+	ck_assert_uint_eq(shed(3), 1);
+	ck_assert_uint_eq(shed(3), 0);
+	expect_cancel(events, JSL_STATUS_CANCELLED, "why");
+	ck_assert_uint_eq(shed(0), 1);
+	expect_cancel(tunnel, JSL_STATUS_CANCELLED, "why");
+	ck_assert(!download->got_cancel && !sending->got_cancel);
+	ck_assert(!stream(plain)->got_cancel);
+	deinit();
+}
+END_TEST
+
 SUITE_MAIN("streamed calls", w19_a_call_ends_when_its_response_is_consumed,
 	   w19_a_violation_ends_only_its_call, w19_a_buffered_or_late_call_gets_no_head,
 	   w19_credit_does_not_grow_an_unread_input, w19_only_a_101_opens_a_tunnel,
@@ -398,4 +428,5 @@ SUITE_MAIN("streamed calls", w19_a_call_ends_when_its_response_is_consumed,
 	   w19_without_an_idle_timeout_the_whole_call_is_bounded,
 	   w19_a_cancelled_handler_has_time_for_its_next_write,
 	   w5_the_stream_of_a_call_without_a_place_is_untouched,
-	   w19_an_abort_also_ends_later_streams)
+	   w19_an_abort_also_ends_later_streams,
+	   w19_only_the_oldest_endless_streams_are_shed)

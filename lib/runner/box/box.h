@@ -138,6 +138,9 @@ uint32_t box_count_lines(const char *path, const char *word, uint32_t max);
 /** Add up the pages that these processes share with no other box. */
 uint64_t box_private_bytes(const struct box_opts *o, pid_t java);
 
+/** True if @thread is running, or waiting for a processor. */
+bool box_is_runnable(pid_t thread);
+
 /** True if both processes have one address space. A failure also sets errno. */
 bool box_shares_memory(pid_t a, pid_t b);
 
@@ -192,6 +195,36 @@ struct box_look {
 	uint64_t cpu_us; /* of all processes that the box has had, and of jsl-box */
 	uint64_t living_cpu_us; /* as box_measure() reports it */
 };
+
+enum { BOX_SAMPLE_MS = 25, BOX_BUSY_THREADS = 16 };
+
+struct box_busy_thread {
+	pid_t id;	  /* 0: none */
+	uint64_t seen_us; /* when it was last runnable */
+};
+
+/** The need of a start for processors. */
+struct box_demand {
+	struct jsl_box_gauges *gauges; /* NULL: the box is not starting */
+	pid_t java;
+	uint64_t cores;
+	DIR *processes, *threads; /* where the search continues; either may be NULL */
+	struct box_busy_thread busy[BOX_BUSY_THREADS];
+	uint64_t sampled_us, cpu_base_us, runnable_us;
+	uint64_t wanted_us; /* the CPU time that an idle machine would have given it */
+};
+
+void box_demand_init(struct box_demand *d, const struct box_opts *o, pid_t java,
+		     struct jsl_box_gauges *gauges, const struct box_look *look);
+
+/** Take a sample if one is due. This clears d->gauges when the start is over. */
+void box_demand_sample(struct box_demand *d, uint64_t now_us);
+
+/** Compare the samples with the CPU time that the box has received. */
+void box_demand_compare(struct box_demand *d, const struct box_look *look);
+
+/** Map the runner's file @fd (taken). */
+struct jsl_box_gauges *box_map_gauges(int fd);
 
 struct box_instance {
 	struct jsl_box_gauges *gauges; /* NULL: the box is no instance */

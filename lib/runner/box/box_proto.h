@@ -88,6 +88,7 @@ enum jsl_box_type {
 	JSL_BOX_KILL,	       /* end the JVM, then report as usual */
 	JSL_BOX_WRITE_CLASSES, /* from JSL_BOX_FD_CLASSES; the answer is WRITTEN */
 	JSL_BOX_SERVE,	       /* as GO, for an instance; it has the descriptors below */
+	JSL_BOX_TRY_START,     /* after GO: the job is a start; it has SERVE_GAUGES */
 	JSL_BOX_FREEZE,	       /* stop all processes of the instance */
 	JSL_BOX_THAW,	       /* let them go on */
 	JSL_BOX_DUMP_THREADS,  /* java prints its threads to stdout */
@@ -278,7 +279,9 @@ struct jsl_box_gauges {
 	/* from jsl-box */
 	uint64_t memory_bytes; /* private pages and files */
 	uint64_t peak_bytes;
-	uint64_t cpu_us;		     /* of the whole box so far; it never falls */
+	uint64_t cpu_us;      /* of the whole box so far; it never falls */
+	uint64_t runnable_us; /* the time of the start with a runnable thread */
+	uint64_t starved_us;  /* the part of it that an idle machine would save */
 	char denied_last[JSL_BOX_NAME_SIZE]; /* written before the call fails; "": none */
 };
 

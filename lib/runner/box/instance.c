@@ -23,7 +23,8 @@
 
 enum {
 	FROZEN_LOOK_MAX_MS = 60000,
-	FROZEN_CPU_US = 250000, /* for stopping all threads, and the clock's ticks */
+	SUSPENDED_LOOK_MAX_MS = 200, /* a start must not finish unnoticed */
+	FROZEN_CPU_US = 250000,	     /* for stopping all threads, and the clock's ticks */
 	IDLE_PERIOD_US = 60000000
 };
 
@@ -35,16 +36,21 @@ static void join_group(int procs, pid_t java)
 	close(procs);
 }
 
-void box_instance_init(struct box_instance *in, pid_t java, const int *fds,
-		       uint32_t cpu_ms)
+struct jsl_box_gauges *box_map_gauges(int fd)
 {
-	void *page = mmap(NULL, sizeof(*in->gauges), PROT_READ | PROT_WRITE, MAP_SHARED,
-			  fds[JSL_BOX_SERVE_GAUGES], 0);
+	void *page = mmap(NULL, sizeof(struct jsl_box_gauges), PROT_READ | PROT_WRITE,
+			  MAP_SHARED, fd, 0);
 
 	if (page == MAP_FAILED)
 		box_die("gauges", errno);
-	close(fds[JSL_BOX_SERVE_GAUGES]);
-	*in = (struct box_instance){.gauges = page,
+	close(fd);
+	return page;
+}
+
+void box_instance_init(struct box_instance *in, pid_t java, const int *fds,
+		       uint32_t cpu_ms)
+{
+	*in = (struct box_instance){.gauges = box_map_gauges(fds[JSL_BOX_SERVE_GAUGES]),
 				    .cpu_limit_us = (uint64_t)cpu_ms * 1000};
 	if (fds[JSL_BOX_SERVE_GROUP] >= 0)
 		join_group(fds[JSL_BOX_SERVE_GROUP], java);
@@ -100,9 +106,11 @@ void box_instance_gauge_cpu(struct box_instance *in, const struct box_look *look
 static bool stays_frozen(struct box_instance *in, const struct box_opts *o, pid_t java,
 			 uint64_t cpu_us)
 {
+	uint64_t max_ms = in->ends == 0 ? SUSPENDED_LOOK_MAX_MS : FROZEN_LOOK_MAX_MS;
+
 	if (cpu_us == in->seen_cpu_us) {
-		in->frozen_look_ms = (int)jsl_min(4 * (uint64_t)in->frozen_look_ms,
-						  FROZEN_LOOK_MAX_MS);
+		in->frozen_look_ms =
+			(int)jsl_min(4 * (uint64_t)in->frozen_look_ms, max_ms);
 		return true;
 	}
 	signal_all(o, java, SIGSTOP);

@@ -50,6 +50,7 @@ struct box {
 	bool in_job;
 	bool limits_fixed;
 	struct box_instance instance;
+	struct box_demand demand;
 	struct box_sleep sleep;
 	struct box_watchers watchers;
 	uint64_t locks_cpu_us; /* the CPU time at which the locks were last counted */
@@ -287,6 +288,19 @@ static void obey_hibernation(struct box *b, uint32_t type, int fd)
 	follow_children(b);
 }
 
+static void begin_start(struct box *b, struct jsl_box_gauges *gauges)
+{
+	const struct box_look look = {.now_us = clock_us(CLOCK_BOOTTIME),
+				      .cpu_us = b->cpu_base_us};
+
+	box_demand_init(&b->demand, &b->opts, b->java, gauges, &look);
+}
+
+static bool is_sampled(const struct box *b)
+{
+	return b->demand.gauges != NULL && b->instance.frozen_look_ms == 0;
+}
+
 static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 {
 	switch (m->type) {
@@ -301,6 +315,10 @@ static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 	case JSL_BOX_SERVE:
 		take_over(b, 0); /* W6: no limit for its whole life */
 		box_instance_init(&b->instance, b->java, fds, m->cpu_ms);
+		begin_start(b, b->instance.gauges);
+		break;
+	case JSL_BOX_TRY_START:
+		begin_start(b, box_map_gauges(fds[JSL_BOX_SERVE_GAUGES]));
 		break;
 	case JSL_BOX_FREEZE:
 		if (b->sleep.phase == BOX_AWAKE)
@@ -310,6 +328,7 @@ static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 		if (b->sleep.phase == BOX_AWAKE)
 			box_instance_thaw(&b->instance, &b->opts, b->java);
 		b->looked_us = clock_us(CLOCK_BOOTTIME); /* the call comes first */
+		b->demand.sampled_us = b->looked_us;
 		break;
 	case JSL_BOX_SUSPEND:
 	case JSL_BOX_DROP:
@@ -408,6 +427,8 @@ static void watch(struct box *b)
 		kill_for(b, JSL_BOX_HIT_MEMORY);
 	look.living_cpu_us = u.cpu_us;
 	look.cpu_us = u.cpu_us + children_cpu_us() + own_cpu_us();
+	if (is_sampled(b))
+		box_demand_compare(&b->demand, &look);
 	if (b->opts.application && b->opts.sandbox)
 		watch_application(b, u.threads, look.cpu_us);
 	else if (b->instance.gauges != NULL && b->opts.sandbox)
@@ -443,7 +464,7 @@ static int next_look_ms(struct box *b)
 	if (!is_watched(b))
 		return -1;
 	if (b->cpu_limit_us == 0)
-		return watch_ms(b);
+		return is_sampled(b) ? BOX_SAMPLE_MS : watch_ms(b);
 	used = java_cpu_us(b) - b->cpu_base_us;
 	if (used >= b->cpu_limit_us) {
 		kill_for(b, JSL_BOX_HIT_CPU);
@@ -478,6 +499,8 @@ static void supervise(struct box *b)
 	while (!b->java_dead) {
 		uint64_t now_us = clock_us(CLOCK_BOOTTIME);
 
+		if (is_sampled(b))
+			box_demand_sample(&b->demand, now_us);
 		if (is_watched(b) &&
 		    now_us - b->looked_us >= (uint64_t)watch_ms(b) * 1000) {
 			b->looked_us = now_us;

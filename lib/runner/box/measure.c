@@ -43,7 +43,7 @@ typedef void (*add_fn)(const struct process *p, void *sum);
 /** Read the start of a file of the process @pid. The text is empty after an error. */
 static void read_text(pid_t pid, const char *file, char *text, size_t size)
 {
-	char path[32];
+	char path[64];
 	ssize_t n = 0;
 	int fd;
 
@@ -120,6 +120,17 @@ static void add_private(const struct process *p, void *sum)
 		if (at != NULL)
 			*bytes += strtoull(at + strlen(rows[i]), NULL, 10) << 10;
 	}
+}
+
+bool box_is_runnable(pid_t thread)
+{
+	char file[32], text[STAT_MAX];
+	const char *at;
+
+	snprintf(file, sizeof(file), "task/%d/stat", (int)thread);
+	read_text(thread, file, text, sizeof(text));
+	at = strrchr(text, ')');
+	return at != NULL && strncmp(at, ") R", 3) == 0;
 }
 
 bool box_shares_memory(pid_t a, pid_t b)

@@ -332,7 +332,7 @@ static int explain_end(struct jsl_instance *i)
 	if (rc > 0)
 		rc = jsl_runner__result_set(res, JSL_STATUS_INTERNAL, "The sandbox died");
 	i->draining_due |= i->state == READY;
-	i->state = DRAINING;
+	jsl_runner__life_enter(i, DRAINING);
 	return rc;
 }
 
@@ -356,6 +356,7 @@ static void on_release(void *arg)
 		jsl_runner__life_end_dump(i, -ESHUTDOWN, instance_now_us());
 	i->peak_bytes = jsl_instance_peak_memory(i);
 	i->cpu_us = jsl_instance_cpu_us(i);
+	jsl_runner__start_count(i, instance_now_us());
 	jsl_runner__sleep_deinit(&i->sleep);
 	jsl_runner__gauges_unmap(&i->gauges);
 	jsl_runner__cpu_share_leave(&i->cpu);
@@ -401,6 +402,7 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 	struct jsl_instance *i = job->arg;
 	int err = jsl_runner__run_begin(job, jvm, &instance_ops, i);
 
+	jsl_runner__start_count(i, instance_now_us());
 	i->vm = jvm->vm;
 	i->input.unsent = i->vm->to_vm;
 	init_sleep(i);
@@ -412,8 +414,7 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 		return err;
 	jsl_runner__cpu_share_join(&i->cpu, &i->set->shares, i->vm, i->opts.owner,
 				   i->opts.share);
-	i->rest_us = instance_now_us();
-	jsl_runner__life_settle(i, i->rest_us);
+	jsl_runner__start_begin(i, instance_now_us());
 	return 0;
 }
 
@@ -567,7 +568,7 @@ static void on_job_done(void *arg, const struct jsl_result *why)
 	};
 
 	i->job = NULL;
-	i->state = ENDED;
+	jsl_runner__life_enter(i, ENDED);
 	jsl_runner__lines_flush(&i->lines);
 	jsl_runner__calls_abort(&i->calls, &failure, i->input.bytes, instance_now_us());
 	if (tell_all(i))
@@ -688,6 +689,7 @@ int jsl_runner__instance_new(struct jsl_instance **ret_i,
 	if (i == NULL)
 		return -ENOMEM;
 	*i = (struct jsl_instance){.set = set, .opts = opts, .timer_us = UINT64_MAX};
+	i->start.clock.since_us = instance_now_us();
 	jsl_list_push_back(&set->all, &i->link);
 	i->shutdown_ms =
 		spec.shutdown_ms != 0 ? (uint32_t)spec.shutdown_ms : USUAL_SHUTDOWN_MS;
@@ -720,7 +722,7 @@ static void detach(struct jsl_instance *i)
 	jsl_runner__streams_deinit(&i->streams);
 	i->job = NULL;
 	i->set = NULL;
-	i->state = ENDED;
+	jsl_runner__life_enter(i, ENDED);
 	jsl_list_remove(&i->link);
 	event_del(&i->tell);
 }
@@ -864,6 +866,18 @@ void jsl_instance_abort_streams(struct jsl_instance *i, const char *why)
 		event_active(&i->pump, EV_TIMEOUT, 0);
 }
 
+uint32_t jsl_instance_shed_streams(struct jsl_instance *i, uint32_t keep, const char *why)
+{
+	uint32_t n;
+
+	if (i->vm == NULL)
+		return 0;
+	n = jsl_runner__streams_shed(&i->streams, keep, why, instance_now_us());
+	if (n > 0)
+		event_active(&i->pump, EV_TIMEOUT, 0);
+	return n;
+}
+
 uint32_t jsl_instance_max_streams(const struct jsl_instance *i)
 {
 	return i->streams.opts.max_streams;
@@ -899,6 +913,8 @@ int jsl_instance_threads(struct jsl_instance *i,
 
 	if (i->vm == NULL)
 		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
+	if (i->state == STARTING && i->start.clock.is_suspended)
+		return -EAGAIN;
 	if (!is_awake(i))
 		return -EHOSTDOWN;
 	err = i->dump == NULL ? jsl_runner__life_begin_dump(i, now) : 0;

@@ -4,7 +4,7 @@
 
 /*
  * One instance. instance.c connects it to its JVM and to the application, and life.c
- * moves it through its states.
+ * moves it through its states, of which start.c has the first.
  */
 
 #include "base/clock.h"
@@ -15,8 +15,15 @@
 #include "runner/instance/sleep.h"
 #include "runner/instance/streams.h"
 #include "runner/job/diagnosis.h"
+#include "runner/job/start_clock.h"
 
 enum instance_state { STARTING, READY, DRAINING, ENDED };
+
+struct instance_start {
+	struct jsl_runner__start_clock clock; /* it restarts with each JVM */
+	uint64_t runnable_us;		      /* until clock.since_us */
+	uint64_t counted_us;		      /* the gauge at that time */
+};
 
 struct jsl_instance {
 	struct jsl_list link;		   /* in set->all */
@@ -24,6 +31,7 @@ struct jsl_instance {
 	struct jsl_instance_opts opts;
 	uint32_t shutdown_ms;
 	enum instance_state state;
+	struct instance_start start;
 	struct jsl_runner_job *job; /* NULL: its result was delivered */
 	/* The next four members are set only while the instance owns a JVM. */
 	struct jsl_runner__vm *vm;
@@ -41,7 +49,7 @@ struct jsl_instance {
 	struct jsl_runner__health health;
 	struct jsl_runner__dump *dump; /* the one that the JVM is printing, or NULL */
 	struct jsl_list dumps_due;
-	uint64_t rest_us;   /* when it got its JVM, started, or last ended a call */
+	uint64_t rest_us;   /* when it started, or last ended a call */
 	uint64_t return_us; /* when the handler must have returned; 0: it has */
 	uint64_t sync_us;   /* when SYNCED is overdue; 0: none is expected */
 	uint64_t timer_us;  /* when the timer fires; UINT64_MAX: never */
@@ -68,6 +76,19 @@ static inline bool is_awake(const struct jsl_instance *i)
 {
 	return i->sleep.sequence.phase == JSL_SLEEP_AWAKE;
 }
+
+/** Add up the runnable time. Call this before the instance gets or loses its gauges. */
+void jsl_runner__start_count(struct jsl_instance *i, uint64_t now);
+
+/** The instance has got a JVM, so start_ms counts from here. */
+void jsl_runner__start_begin(struct jsl_instance *i, uint64_t now);
+
+uint64_t jsl_runner__start_deadline(const struct jsl_instance *i, uint64_t now);
+
+/** End a start that has timed out. */
+void jsl_runner__start_check(struct jsl_instance *i, uint64_t now);
+
+void jsl_runner__life_enter(struct jsl_instance *i, enum instance_state state);
 
 /** Add a remark of the runner to the log. */
 __attribute__((format(printf, 2, 3))) void jsl_runner__life_note(struct jsl_instance *i,

@@ -37,6 +37,12 @@ void jsl_runner__life_note(struct jsl_instance *i, const char *fmt, ...)
 	tell_soon(i);
 }
 
+void jsl_runner__life_enter(struct jsl_instance *i, enum instance_state state)
+{
+	jsl_runner__start_count(i, instance_now_us());
+	i->state = state;
+}
+
 /* ---- activity ---- */
 
 static void lower_activity(struct jsl_instance *i, enum jsl_runner__activity activity)
@@ -86,7 +92,8 @@ void jsl_runner__life_started(struct jsl_instance *i, uint64_t now)
 	facts->awaited_port = 0;
 	i->health =
 		(struct jsl_runner__health){0}; /* a successor would start no better */
-	i->state = READY;
+	jsl_runner__life_enter(i, READY);
+	activate(i); /* its readiness may have crossed a suspension */
 	i->ready_due = true;
 	jsl_runner__job_unschedule(i->job);
 	jsl_runner__life_rest(i, now);
@@ -154,7 +161,7 @@ void jsl_runner__life_drain(struct jsl_instance *i, enum jsl_status status,
 		return;
 	i->draining_due = i->state == READY && status != JSL_STATUS_OK;
 	i->runs_hooks = i->state == READY && status == JSL_STATUS_OK;
-	i->state = DRAINING;
+	jsl_runner__life_enter(i, DRAINING);
 	jsl_runner__life_set_reason(i, status, message);
 	tell_soon(i);
 }
@@ -284,11 +291,6 @@ static void follow_sleep(struct jsl_instance *i, uint64_t now)
 
 /* ---- time ---- */
 
-static uint64_t start_deadline(const struct jsl_instance *i)
-{
-	return i->rest_us + (uint64_t)i->opts.start_ms * 1000;
-}
-
 static uint64_t idle_deadline(const struct jsl_instance *i)
 {
 	if (i->state != READY || i->cpu.activity != JSL_CPU_ACTIVE ||
@@ -301,7 +303,7 @@ static uint64_t idle_deadline(const struct jsl_instance *i)
 static uint64_t deadline(const struct jsl_instance *i, uint64_t now)
 {
 	if (i->state == STARTING)
-		return start_deadline(i);
+		return jsl_runner__start_deadline(i, now);
 	if (i->hooks_us != 0)
 		return i->hooks_us;
 	if (i->sync_us != 0)
@@ -339,18 +341,6 @@ void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now)
 	if (i->state == DRAINING && !jsl_runner__calls_are_running(&i->calls))
 		dismiss(i, now);
 	arm(i, now);
-}
-
-static void check_start(struct jsl_instance *i, uint64_t now)
-{
-	if (now < start_deadline(i))
-		return;
-	if (jsl_runner__facts_ignores_probe(&i->job->attempt.facts)) {
-		jsl_runner__life_started(i, now);
-		return;
-	}
-	i->state = DRAINING;
-	jsl_runner__vm_stop(i->vm, JSL_STOP_WALL);
 }
 
 static void check_hooks(struct jsl_instance *i, uint64_t now)
@@ -415,7 +405,7 @@ void jsl_runner__life_on_timer(evutil_socket_t fd, short what, void *arg)
 		jsl_runner__life_end_dump(i, -ETIMEDOUT, now);
 	check_streams(i, now);
 	if (i->state == STARTING)
-		check_start(i, now);
+		jsl_runner__start_check(i, now);
 	else if (i->hooks_us != 0)
 		check_hooks(i, now);
 	else if (i->sync_us != 0)

@@ -57,6 +57,7 @@ static int open_response(struct jsl_runner__streamed *s,
 	jsl_flow_receiver_init(&s->response, writer, &s->set->budget,
 			       jsl_runner__streamed_wake, s);
 	s->code = report->code;
+	s->is_endless = report->is_endless || report->code == SWITCHING_PROTOCOLS;
 	s->response_us = now_us;
 	s->due.held = headers;
 	s->due.head = (struct jsl_call_result){

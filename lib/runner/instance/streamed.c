@@ -157,9 +157,10 @@ void jsl_runner__streamed_fail_as_forged(struct jsl_runner__streamed *s, uint64_
 				  "The function wrote %s to descriptor 3", what);
 }
 
-void jsl_runner__streamed_abort(struct jsl_runner__streamed *s, uint64_t now_us)
+void jsl_runner__streamed_abort(struct jsl_runner__streamed *s, const char *why,
+				uint64_t now_us)
 {
-	jsl_runner__streamed_fail(s, now_us, JSL_STATUS_CANCELLED, "%s", s->set->why);
+	jsl_runner__streamed_fail(s, now_us, JSL_STATUS_CANCELLED, "%s", why);
 	jsl_runner__streamed_hurry(s, now_us);
 }
 
@@ -237,7 +238,7 @@ void jsl_runner__streamed_begin(struct jsl_runner__streamed *s, uint64_t now_us)
 	s->is_unbounded = s->call->idle_ms != 0;
 	s->set->n_unbounded += s->is_unbounded;
 	if (s->set->aborts)
-		jsl_runner__streamed_abort(s, now_us);
+		jsl_runner__streamed_abort(s, s->set->why, now_us);
 }
 
 void jsl_runner__streamed_detach(struct jsl_runner__streamed *s, uint64_t now_us)

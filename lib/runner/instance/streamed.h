@@ -21,6 +21,7 @@ struct jsl_runner__streamed {
 	uint64_t length, received; /* of the response */
 	size_t buffered;	   /* of the response, when it was last looked at */
 	bool is_complete;	   /* the response's END has come */
+	bool is_endless;	   /* an event stream or a tunnel */
 	bool has_lost_frame;	   /* for lack of memory */
 
 	bool is_reserved;  /* it counts among set->n_handshakes */
@@ -112,8 +113,9 @@ void jsl_runner__streamed_fail_as_forged(struct jsl_runner__streamed *s, uint64_
 /** The caller is waiting for the result of the failed call. */
 void jsl_runner__streamed_hurry(struct jsl_runner__streamed *s, uint64_t now_us);
 
-/** Fail @s with the reason of jsl_runner__streams_abort(). */
-void jsl_runner__streamed_abort(struct jsl_runner__streamed *s, uint64_t now_us);
+/** Cancel @s on behalf of the caller. */
+void jsl_runner__streamed_abort(struct jsl_runner__streamed *s, const char *why,
+				uint64_t now_us);
 
 /** Retire @s, and give its call the result. */
 void jsl_runner__streamed_settle(struct jsl_runner__streamed *s, uint64_t now_us);

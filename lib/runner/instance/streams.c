@@ -70,8 +70,33 @@ void jsl_runner__streams_abort(struct jsl_runner__streams *set, const char *why,
 		struct jsl_runner__streamed *s = streamed_of(it, link);
 
 		if (is_running(s->call))
-			jsl_runner__streamed_abort(s, now_us);
+			jsl_runner__streamed_abort(s, set->why, now_us);
 	}
+}
+
+static bool is_open(const struct jsl_runner__streamed *s)
+{
+	return is_running(s->call) && !has_failed(s);
+}
+
+uint32_t jsl_runner__streams_shed(struct jsl_runner__streams *set, uint32_t keep,
+				  const char *why, uint64_t now_us)
+{
+	uint32_t n_open = 0, n_closed = 0;
+
+	jsl_list_foreach (it, &set->all)
+		n_open += is_open(streamed_of(it, link));
+	jsl_list_foreach (it, &set->all) {
+		struct jsl_runner__streamed *s = streamed_of(it, link);
+
+		if (n_open - n_closed <= keep)
+			break;
+		if (is_open(s) && s->is_endless) {
+			jsl_runner__streamed_abort(s, why, now_us);
+			n_closed++;
+		}
+	}
+	return n_closed;
 }
 
 void jsl_runner__streams_close(struct jsl_runner__streams *set, uint64_t now_us)

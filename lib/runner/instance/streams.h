@@ -87,6 +87,10 @@ struct jsl_runner__expiry jsl_runner__streams_expire(struct jsl_runner__streams 
 void jsl_runner__streams_abort(struct jsl_runner__streams *set, const char *why,
 			       uint64_t now_us);
 
+/** Implements jsl_instance_shed_streams(). */
+uint32_t jsl_runner__streams_shed(struct jsl_runner__streams *set, uint32_t keep,
+				  const char *why, uint64_t now_us);
+
 /** The JVM has ended. Calls without a result are left to jsl_runner__calls_abort(). */
 void jsl_runner__streams_close(struct jsl_runner__streams *set, uint64_t now_us);
 

@@ -192,13 +192,9 @@ void jsl_runner__diagnose_ignored_probe(struct jsl_runner_job *job,
 	owner->ops->on_note(owner->arg, ret_note);
 }
 
-/** With another open port, a redirect or a 4xx, more time is unlikely to help. */
 static void diagnose_slow_start(const struct jsl_runner_job *job)
 {
-	const struct jsl_runner__facts *f = &job->attempt.facts;
-
-	if (f->other_port == 0 && (f->probe < 300 || f->probe >= 500) &&
-	    !jsl_runner__facts_ignores_probe(f))
+	if (jsl_runner__facts_needs_time(&job->attempt.facts))
 		note_limit(job, (struct limit){job->start_ms, "ms for its start",
 					       "raise it with --start-ms"});
 }

@@ -67,7 +67,8 @@ struct jsl_runner__attempt {
 	struct jsl_runner__pooled *pooled;
 	struct jsl_runner__vm *vm;
 	struct jsl_runner__facts facts;
-	uint32_t diagnosed; /* one bit for each note of diagnosis.c */
+	struct jsl_box_gauges *gauges; /* only with try_start */
+	uint32_t diagnosed;	       /* one bit for each note of diagnosis.c */
 	struct jsl_runner__mask_cursor cursors[JSL_STREAMS];
 	struct evbuffer *printed[JSL_STREAMS]; /* the output that the result will have */
 	struct jsl_runner__feed *input; /* the rest of standard input; NULL: none */

@@ -9,10 +9,12 @@
 #include <string.h>
 
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "base/format.h"
 #include "runner/job/diagnosis.h"
 #include "runner/job/program.h"
 #include "runner/job/run.h"
+#include "runner/job/start_clock.h"
 #include "runner/jvm/vm_serve.h"
 
 /** After a failure the pipe stays open, so the program never sees a shorter input. */
@@ -120,7 +122,7 @@ static void diagnose(struct jsl_runner_job *job)
 	jsl_runner__diagnose_exit(job);
 }
 
-/** The agent gives up on the probe only just after the runner's own deadline. */
+/** The agent waits for a response to the probe until the runner stops it. */
 static void pass_without_probe(struct jsl_runner_job *job,
 			       struct jsl_runner__facts *facts)
 {
@@ -158,6 +160,27 @@ static void on_vm_exit(void *arg)
 	jsl_runner__job_vm_ended(job, rc);
 }
 
+static uint32_t on_deadline(void *arg)
+{
+	struct jsl_runner_job *job = arg;
+	struct jsl_runner__attempt *a = &job->attempt;
+	uint64_t elapsed_us = jsl_now_us() - a->vm->owner.since_us, left_ms;
+
+	if (a->gauges == NULL)
+		return 0;
+	left_ms = jsl_runner__start_left_us(job->start_ms, elapsed_us, a->gauges) / 1000;
+	if (left_ms == 0)
+		a->facts.delay = jsl_runner__start_delay(elapsed_us, a->gauges);
+	return (uint32_t)left_ms;
+}
+
+static void on_release(void *arg)
+{
+	struct jsl_runner_job *job = arg;
+
+	jsl_runner__gauges_unmap(&job->attempt.gauges);
+}
+
 static const struct jsl_runner__vm_ops program_ops = {
 	.on_frame = on_frame,
 	.on_output = on_output,
@@ -166,7 +189,9 @@ static const struct jsl_runner__vm_ops program_ops = {
 	.on_denied = on_denied,
 	.on_limit = on_limit,
 	.on_files = on_files,
+	.on_deadline = on_deadline,
 	.on_exit = on_vm_exit,
+	.on_release = on_release,
 };
 
 static int open_streams(struct jsl_runner_job *job)
@@ -212,5 +237,7 @@ int jsl_runner__program_start(struct jsl_runner_job *job, struct jsl_runner__poo
 	if (err != 0)
 		return err;
 	jsl_runner__vm_go(jvm->vm, job->limits.wall_ms, job->limits.cpu_ms);
+	if (job->try_start && !job->checks)
+		return jsl_runner__vm_try_start(jvm->vm, &job->attempt.gauges);
 	return 0;
 }

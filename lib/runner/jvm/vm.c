@@ -93,10 +93,16 @@ void jsl_runner__vm_stop(struct jsl_runner__vm *vm, enum jsl_runner__stop why)
 static void on_deadline(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_runner__vm *vm = arg;
+	uint32_t more_ms = 0;
 
 	(void)fd;
 	(void)what;
-	jsl_runner__vm_stop(vm, vm->owner.deadline_reason);
+	if (vm->owner.ops->on_deadline != NULL)
+		more_ms = vm->owner.ops->on_deadline(vm->owner.arg);
+	if (more_ms > 0)
+		start_timer(vm, &vm->owner.deadline, more_ms);
+	else
+		jsl_runner__vm_stop(vm, vm->owner.deadline_reason);
 }
 
 void jsl_runner__vm_set_deadline(struct jsl_runner__vm *vm, uint32_t ms,

@@ -67,6 +67,8 @@ struct jsl_runner__vm_ops {
 	void (*on_files)(void *arg, const struct jsl_box_message *m, int *fds, size_t n);
 	/** JSL_BOX_SUSPENDED, DROPPED or RESUMED has arrived. @fds as for on_files. */
 	void (*on_sleep)(void *arg, const struct jsl_box_message *m, int *fds, size_t n);
+	/** The deadline has come. Returns the ms by which to postpone it, or 0. */
+	uint32_t (*on_deadline)(void *arg);
 	/** The JVM has ended, all of its output was delivered, and vm->exit is final. */
 	void (*on_exit)(void *arg);
 	/**

@@ -42,7 +42,8 @@
  * AWAITS with the PORT that it has chosen, and with an OTHER_PORT that the server has
  * opened. With PROBE_TARGET, it then probes the server, and AWAITS has the last result in
  * PROBE. When the server is ready, the agent sends AWAITS with all three 0, and the rest
- * is as for a handler. It omits that frame if it gives up on "*" after START_MS.
+ * is as for a handler. It gives up on "*", without that frame, when the runner sends
+ * SYNC.
  *
  * The agent of an instance keeps probing a path, and sends each result as PROBED. It
  * fails a call after WALL_MS, and closes the call's connection.

@@ -51,10 +51,10 @@ int jsl_runner__vm_install(struct jsl_runner__vm *vm, uint32_t concurrency)
 	return err != 0 ? err : jsl_runner__vm_send(vm, &m, NULL, 0);
 }
 
-static int send_serve(struct jsl_runner__vm *vm, uint32_t cpu_ms,
-		      struct jsl_box_gauges **gauges)
+static int send_gauges(struct jsl_runner__vm *vm, uint32_t type, uint32_t cpu_ms,
+		       struct jsl_box_gauges **gauges)
 {
-	const struct jsl_box_message m = {.type = JSL_BOX_SERVE, .cpu_ms = cpu_ms};
+	const struct jsl_box_message m = {.type = type, .cpu_ms = cpu_ms};
 	const struct jsl_runner__cgroup *group = &vm->cpu_group;
 	jsl_autoclose int fd =
 		memfd_create("jsl-gauges", MFD_CLOEXEC | MFD_ALLOW_SEALING);
@@ -74,11 +74,16 @@ int jsl_runner__vm_serve(struct jsl_runner__vm *vm, uint32_t concurrency, uint32
 	if (err == 0)
 		err = jsl_runner__vm_install(vm, concurrency);
 	if (err == 0)
-		err = send_serve(vm, cpu_ms, gauges);
+		err = send_gauges(vm, JSL_BOX_SERVE, cpu_ms, gauges);
 	jsl_runner__cgroup_close(&vm->cpu_group);
 	if (err == 0)
 		jsl_runner__vm_set_priority(vm, JSL_PRIORITY_WEIGHTED);
 	return err;
+}
+
+int jsl_runner__vm_try_start(struct jsl_runner__vm *vm, struct jsl_box_gauges **gauges)
+{
+	return send_gauges(vm, JSL_BOX_TRY_START, 0, gauges);
 }
 
 void jsl_runner__gauges_unmap(struct jsl_box_gauges **gauges)

@@ -23,6 +23,9 @@ int jsl_runner__vm_install(struct jsl_runner__vm *vm, uint32_t concurrency);
 int jsl_runner__vm_serve(struct jsl_runner__vm *vm, uint32_t concurrency, uint32_t cpu_ms,
 			 struct jsl_box_gauges **gauges);
 
+/** After jsl_runner__vm_go(): measure a job as a start. The result is as above. */
+int jsl_runner__vm_try_start(struct jsl_runner__vm *vm, struct jsl_box_gauges **gauges);
+
 /** Unmap *@gauges, which may be NULL, and set it to NULL. */
 void jsl_runner__gauges_unmap(struct jsl_box_gauges **gauges);
 

@@ -429,6 +429,29 @@ bool jsl_runner__facts_ignores_probe(const struct jsl_runner__facts *f)
 	return f->health_path == NULL && f->probe == JSL_PROBE_UNANSWERED;
 }
 
+bool jsl_runner__facts_needs_time(const struct jsl_runner__facts *f)
+{
+	return f->other_port == 0 && (f->probe < 300 || f->probe >= 500) &&
+	       !jsl_runner__facts_ignores_probe(f);
+}
+
+static int add_delay(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
+{
+	static const char *const texts[] = {
+		[JSL_DELAY_COMPUTING] = "computing; raise --start-ms",
+		[JSL_DELAY_STARVED] = "waiting for a processor; reduce the worker's "
+				      "load, or raise --start-ms",
+		[JSL_DELAY_WAITING] = "waiting, not computing; check its dependencies, "
+				      "or raise --start-ms",
+	};
+
+	if (f->delay == JSL_DELAY_NONE || res->value.status != JSL_STATUS_TIME_LIMIT ||
+	    !jsl_runner__facts_needs_time(f))
+		return 0;
+	return jsl_runner__result_set(res, res->value.status, "%s. It was mostly %s",
+				      res->value.message, texts[f->delay]);
+}
+
 static int add_probe(struct jsl_runner__result *res, const struct jsl_runner__facts *f)
 {
 	char text[JSL_RUNNER__PROBE_TEXT_SIZE];
@@ -495,7 +518,9 @@ int jsl_runner__result_ran(struct jsl_runner__result *res,
 	if (err != 0)
 		return err;
 	err = over ? exceeded(res, f, limits) : judge(res, f, limits);
-	return err != 0 ? err : add_not_ready(res, f);
+	if (err == 0)
+		err = add_not_ready(res, f);
+	return err != 0 ? err : add_delay(res, f);
 }
 
 int jsl_runner__result_instance_ended(struct jsl_runner__result *res,

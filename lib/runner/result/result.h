@@ -18,6 +18,14 @@
 #define JSL_RUNNER__BAD_STATUS "The handler answered with a status outside 100 to 999"
 #define JSL_RUNNER__BAD_FILE   "The worker could not read the input or the expected output"
 
+/** Why a start has timed out. */
+enum jsl_runner__delay {
+	JSL_DELAY_NONE,
+	JSL_DELAY_COMPUTING,
+	JSL_DELAY_STARVED, /* it was waiting for a processor */
+	JSL_DELAY_WAITING  /* for anything else */
+};
+
 /** How a JVM ended, and what its agent reported before. */
 struct jsl_runner__facts {
 	struct jsl_runner__vm_exit jvm;
@@ -31,6 +39,7 @@ struct jsl_runner__facts {
 	uint32_t probe;		 /* … and its last probe had this result */
 	const char *health_path; /* borrowed; NULL: none */
 	uint32_t start_ms;	 /* for an instance: the limit that JSL_STOP_WALL means */
+	enum jsl_runner__delay delay;
 	enum jsl_entry entry;
 	enum jsl_runner__run_outcome outcome;
 };
@@ -115,6 +124,9 @@ void jsl_runner__facts_awaits(struct jsl_runner__facts *f,
 
 /** W13: true if the server counts as ready when its startup timeout expires. */
 bool jsl_runner__facts_ignores_probe(const struct jsl_runner__facts *f);
+
+/** With another open port, a redirect or a 4xx, more time is unlikely to help a start. */
+bool jsl_runner__facts_needs_time(const struct jsl_runner__facts *f);
 
 /** Returns 0 or -ENOMEM. */
 int jsl_runner__result_set_detail(struct jsl_runner__result *res, const char *text);

@@ -65,6 +65,11 @@ public final class HandlerJob implements Call.Host, Server.Host {
 	}
 
 	@Override
+	public boolean countsAsReady() {
+		return false; /* the runner stops the JVM instead */
+	}
+
+	@Override
 	public void serve(ServerClient client, Readiness readiness) {
 		if (in != null) {
 			client.pass(call);

@@ -30,6 +30,7 @@ public final class Instance implements Call.Host, Server.Host {
 	private static final byte[] STACK_OVERFLOW = bytes("java.lang.StackOverflowError");
 	private static final byte[] OTHER_ERROR = bytes("java.lang.VirtualMachineError");
 
+	private final InputStream in;
 	private final FrameWriter out;
 	private final Dispatcher dispatcher;
 	private final Log log;
@@ -57,6 +58,7 @@ public final class Instance implements Call.Host, Server.Host {
 	}
 
 	public Instance(InputStream in, OutputStream to, int concurrency) {
+		this.in = in;
 		this.concurrency = concurrency;
 		out = new FrameWriter(to);
 		dispatcher = new Dispatcher(this, in, out, concurrency);
@@ -97,6 +99,11 @@ public final class Instance implements Call.Host, Server.Host {
 			LockSupport.park();
 			Thread.interrupted();
 		}
+	}
+
+	@Override
+	public boolean countsAsReady() throws IOException {
+		return in.available() > 0;
 	}
 
 	/** No call blocks this thread, so a server needs no crew. */

@@ -27,6 +27,7 @@ public final class Readiness {
 	private static final int POLLS_PER_PROBE = 10; /* the server may log each failed probe */
 	private static final long SURVIVAL_NS = 2_000_000_000;
 
+	private final Server.Host host;
 	private final FrameWriter out;
 	private final int port;
 	private final String target; /* null: no probe */
@@ -35,8 +36,9 @@ public final class Readiness {
 	private Probe healthProbe; /* null: no health path, or the port is not open yet */
 	private HealthCheck healthCheck; /* null: none is running */
 
-	Readiness(FrameWriter out, int port, Deployment deployment) {
-		this.out = out;
+	Readiness(Server.Host host, int port, Deployment deployment) {
+		this.host = host;
+		out = host.frames();
 		this.port = port;
 		target = deployment.probeTarget;
 		startByNs = deployment.startByNs;
@@ -106,7 +108,7 @@ public final class Readiness {
 			int result;
 
 			report(port, 0, Probe.UNANSWERED);
-			result = new Probe(address, target).send(startByNs);
+			result = new Probe(address, target).sendAndWait(host);
 			if (result == Probe.UNANSWERED)
 				return address;
 			if (result != Probe.REFUSED && (result != Probe.CLOSED || accepts(address))) {

@@ -28,6 +28,9 @@ public final class Server extends Thread implements Launch.Watcher {
 		/** Take the standard streams. It is called before main(). */
 		void enter() throws IOException;
 
+		/** True if the runner has stopped waiting for a response to the probe. */
+		boolean countsAsReady() throws IOException;
+
 		/** The server is ready: pass the calls to @client. It never returns. */
 		void serve(ServerClient client, Readiness readiness) throws IOException;
 
@@ -47,7 +50,7 @@ public final class Server extends Thread implements Launch.Watcher {
 		this.host = host;
 		this.deployment = deployment;
 		port = freePort(wanted);
-		readiness = new Readiness(host.frames(), port, deployment);
+		readiness = new Readiness(host, port, deployment);
 	}
 
 	public void setVariables() throws Throwable {
