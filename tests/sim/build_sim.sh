@@ -43,11 +43,11 @@ sources() {
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
 	cluster) world_sources && echo "$src"/tests/sim/{cluster_stories,faults}.c ;;
 	functions)
-		echo "$src"/lib/{base/*,app/functions/{model/placement,pool/*,router/*},request/stream}.c
+		echo "$src"/lib/{base/*,app/functions/{model/placement,pool/*/*,router/*},request/stream}.c
 		echo "$src"/tests/sim/{functions/*,options}.c
 		return
 		;;
-	pool*) echo "$src"/lib/{base/*,app/functions/pool/*}.c "$src/tests/unit/test_$1.c" && return ;;
+	pool*) echo "$src"/lib/{base/*,app/functions/pool/*/*}.c "$src/tests/unit/test_$1.c" && return ;;
 	router*)
 		echo "$src"/lib/{base/*,app/functions/{model/placement,router/*},request/stream}.c
 		echo "$src/tests/unit/test_$1.c"

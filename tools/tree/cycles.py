@@ -13,6 +13,8 @@ from pathlib import Path
 FILES_MAX = 4
 # In each of these folders, the files are parts of one object. Their cycles must not grow.
 LARGER_MODULES = {"lib/cluster": 13, "lib/node": 6}
+# The files below this folder have no cycle at all.
+ACYCLIC = Path("lib/app/functions/pool")
 
 # For each source file: the files that it refers to, and the symbols that it uses there.
 Graph = dict[Path, dict[Path, set[str]]]
@@ -86,6 +88,8 @@ def main() -> None:
     graph = read_graph(objects)
     for cycle in find_cycles(graph):
         limit = LARGER_MODULES.get(str(cycle[0].parent), FILES_MAX)
+        if ACYCLIC in cycle[0].parents:
+            limit = 1
         if len(cycle) > limit or len({file.parent for file in cycle}) > 1:
             report(graph, cycle)
 

@@ -50,7 +50,7 @@ TABLE
 cat >"$tmp/order" <<'ORDER'
 lib/app/store     | model client state objects leader api
 lib/runner        | box twin pager sandbox network host files jvm cds pool result job grading instance
-lib/app/functions | model router pool
+lib/app/functions | model router pool pool/state pool/dispatch pool/release pool/eviction pool/start pool/control
 lib/app/peer      | files host restore
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
 lib/app/client    | base cli login api input project output grading init attack mcp commands

@@ -10,6 +10,15 @@
  * none. It may report further events between two actions. At jsl_pool_deadline() it calls
  * jsl_pool_next() without an event. Each call gets exactly one RUN or REJECT, unless it
  * is cancelled before. A call that is put back gets one more.
+ *
+ * The subfolders are layers, from the lowest to the highest:
+ *
+ *	state     the data, and the state machine of an instance
+ *	dispatch  which call is next
+ *	release   new code and settings
+ *	eviction  which instance stops or hibernates
+ *	start     which instance starts
+ *	control   events, plans and actions
  */
 
 #include <stdbool.h>
@@ -119,11 +128,11 @@ enum jsl_pool_cut {
 };
 
 enum jsl_pool_action_kind {
-	JSL_POOL_RUN,	 /* give .call to .instance; then jsl_pool_answered() */
-	JSL_POOL_REJECT, /* .call has ended, for .rejection */
-	JSL_POOL_FETCH,	 /* get the code; then jsl_pool_loaded() or jsl_pool_remove() */
-	JSL_POOL_START,	 /* start .instance; then jsl_pool_ready() or jsl_pool_ended() */
-	JSL_POOL_STOP,	 /* end .instance, which has no calls; then jsl_pool_ended() */
+	JSL_POOL_RUN = 1, /* give .call to .instance; then jsl_pool_answered() */
+	JSL_POOL_REJECT,  /* .call has ended, for .rejection */
+	JSL_POOL_FETCH,	  /* get the code; then jsl_pool_loaded() or jsl_pool_remove() */
+	JSL_POOL_START,	  /* start .instance; then jsl_pool_ready() or jsl_pool_ended() */
+	JSL_POOL_STOP,	  /* end .instance, which has no calls; then jsl_pool_ended() */
 	JSL_POOL_CUT, /* close the streams of .instance, and its later ones, for .cut */
 	JSL_POOL_FORGET, /* the version is dropped: drop its code and its fetch */
 	JSL_POOL_REPORT, /* send jsl_pool_report() of this candidate to the leader */

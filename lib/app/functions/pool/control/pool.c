@@ -4,7 +4,9 @@
 #include <assert.h>
 #include <stdlib.h>
 
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/control/control.h"
+#include "app/functions/pool/dispatch/dispatch.h"
+#include "app/functions/pool/release/release.h"
 
 struct jsl_pool *jsl_pool_new(const struct jsl_pool_opts *opts)
 {
@@ -21,7 +23,7 @@ struct jsl_pool *jsl_pool_new(const struct jsl_pool_opts *opts)
 	jsl_list_init(&p->rejected);
 	jsl_list_init(&p->runnable);
 	jsl_list_init(&p->orders);
-	jsl_list_init(&p->chores);
+	jsl_list_init(&p->upkeep);
 	jsl_list_init(&p->reports);
 	return p;
 }
@@ -72,7 +74,7 @@ bool jsl_pool_awaits_end(const struct jsl_pool *p)
 		jsl_list_foreach (it, &pool_version_of(node)->instances) {
 			const struct jsl_pool_instance *i = pool_instance_of(it);
 
-			if (i->state >= POOL_DRAINING &&
+			if (pool_is(i, POOL_LEAVING) &&
 			    i->running + i->detached == i->streams)
 				return true;
 		}
@@ -86,11 +88,8 @@ static enum jsl_pool_action_kind order_for(const struct jsl_pool_instance *i)
 {
 	if (!i->begun)
 		return JSL_POOL_START;
-	if (i->state == POOL_HIBERNATING)
-		return JSL_POOL_HIBERNATE;
-	if (i->state == POOL_WAKING)
-		return JSL_POOL_WAKE;
-	return i->state == POOL_STOPPING ? JSL_POOL_STOP : JSL_POOL_CUT;
+	return pool_is(i, POOL_RUNNING) ? JSL_POOL_CUT
+					: jsl_pool__states[i->state].action;
 }
 
 static bool next_order(struct jsl_pool *p, struct jsl_pool_action *ret)
@@ -140,7 +139,7 @@ bool jsl_pool_next(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_action *
 	}
 	if (p->waiting.calls > 0)
 		pool_plan_at(p, now_us + POOL_TICK_US);
-	return next_report(p, ret) || jsl_pool__next_chore(p, now_us, ret);
+	return next_report(p, ret) || jsl_pool__next_upkeep(p, now_us, ret);
 }
 
 uint64_t jsl_pool_deadline(const struct jsl_pool *p)

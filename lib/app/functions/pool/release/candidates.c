@@ -10,7 +10,7 @@
 #include <assert.h>
 #include <errno.h>
 
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/release/release.h"
 #include "base/rule.h"
 #include "base/util.h"
 
@@ -39,7 +39,7 @@ static uint32_t count_existing(const struct jsl_pool *p, const struct jsl_pool_v
 
 	if (target == NULL || target->revision != v->settings.revision)
 		return 0;
-	return target->with_flaw[POOL_FLAWLESS] + pool_asleep(target);
+	return target->in_condition[POOL_GOOD] + pool_asleep(target);
 }
 
 /* ---- offers ---- */
@@ -237,7 +237,7 @@ static void relieve(uint64_t now_us, struct jsl_pool_version *old,
 		struct jsl_pool_instance *i = pool_instance_of(it);
 
 		if (left > 0 && i->state == POOL_SERVING && pool_was_called(i)) {
-			i->role = POOL_PREDECESSOR;
+			jsl_pool__set_role(i, POOL_PREDECESSOR);
 			left--;
 		}
 	}
@@ -261,7 +261,8 @@ static void move_instances(struct jsl_pool *p, uint64_t now_us,
 		struct jsl_pool_instance *i = pool_instance_of(it);
 
 		i->version = to;
-		i->role = i->state == POOL_SERVING ? POOL_REGULAR : POOL_SUCCESSOR;
+		jsl_pool__set_role(i, i->state == POOL_SERVING ? POOL_REGULAR
+							       : POOL_SUCCESSOR);
 		i->replaced = !to->settings.current;
 		i->used_us = now_us;
 		i->unused_us = now_us + (expects_calls ? POOL_LAG_US : 0);
@@ -280,7 +281,7 @@ static void adopt(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *
 		relieve(now_us, old, from);
 	jsl_pool__load(p, to, &from->settings);
 	move_instances(p, now_us, from, to);
-	if (to->with_flaw[POOL_FLAWLESS] > 0)
+	if (to->in_condition[POOL_GOOD] > 0)
 		retire_outdated(p, to);
 	to->replaces = from->replaces;
 	to->start_us = from->start_us;
@@ -301,4 +302,19 @@ bool jsl_pool_adopt(struct jsl_pool *p, uint64_t now_us, uint64_t candidate,
 		adopt(p, now_us, from, jsl_pool__find(p, s->number));
 	jsl_pool_abort(p, candidate);
 	return adopts;
+}
+
+/* A predecessor that still serves after the lag counts against the usual limits again. */
+void jsl_pool__end_lag(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v)
+{
+	if (now_us < v->lag_us) {
+		pool_plan_at(p, v->lag_us);
+		return;
+	}
+	jsl_list_foreach (it, &v->instances) {
+		struct jsl_pool_instance *i = pool_instance_of(it);
+
+		if (i->role == POOL_PREDECESSOR && i->state == POOL_SERVING)
+			jsl_pool__set_role(i, POOL_REGULAR);
+	}
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The calls of a pool that have streams (W20). A detached call has given up its place,
+ * The calls of a pool that have streams (W20). A detached call has given up its slot,
  * but keeps its instance busy.
  */
 
 #include <assert.h>
 
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/dispatch/dispatch.h"
 #include "base/rule.h"
 
 bool jsl_pool__ensure_stream_room(struct jsl_pool *p, uint64_t now_us,
@@ -15,7 +15,7 @@ bool jsl_pool__ensure_stream_room(struct jsl_pool *p, uint64_t now_us,
 	jsl_list_foreach (it, &v->instances) {
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 
-		if (i->state < POOL_SERVING ||
+		if (pool_is(i, POOL_PENDING) ||
 		    (jsl_pool__takes_calls(i) && pool_has_stream_room(i)))
 			return true;
 	}

@@ -7,7 +7,7 @@
  * loses its least recently used sleeper.
  */
 
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/eviction/eviction.h"
 #include "base/rule.h"
 #include "base/util.h"
 
@@ -24,7 +24,7 @@ struct claim {
 static uint64_t use_of(const struct jsl_pool_instance *i, enum resource resource)
 {
 	if (resource == SLOTS)
-		return pool_is_sleeper(i);
+		return pool_is(i, POOL_ASLEEP);
 	if (resource == DISK)
 		return i->sleep.image_bytes;
 	return i->state == POOL_SLEEPING ? i->bytes : 0;
@@ -53,7 +53,7 @@ uint64_t jsl_pool__disk_bytes(const struct jsl_pool *p)
 	return sum;
 }
 
-/* W8. This plan has given its place away, which is right only if it hibernates. */
+/* W8. This plan has given its slot away, which is right only if it hibernates. */
 static bool has_just_yielded(const struct jsl_pool_instance *i)
 {
 	const struct pool_owner *o = i->version->owner;

@@ -6,7 +6,7 @@
  * deadline. A CUT closes them then, and the instance stops after its last call as usual.
  */
 
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/dispatch/dispatch.h"
 #include "base/rule.h"
 
 static void set_deadline(struct jsl_pool_instance *i, uint64_t at_us,

@@ -10,9 +10,7 @@
  * A victim that may hibernate does so instead of stopping (W25).
  */
 
-#include <string.h>
-
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/eviction/eviction.h"
 #include "base/rule.h"
 #include "base/util.h"
 
@@ -22,76 +20,9 @@ struct search {
 	const struct jsl_pool_version *claimant; /* NULL: a limit is exceeded */
 	uint64_t bytes;				 /* that the claimant reserves */
 	const struct pool_owner *only;		 /* set if that owner is at its limit */
-	enum pool_harm most;
+	enum pool_cost most;
 	struct jsl_list victims;
 };
-
-static void add(struct pool_usage *u, const struct jsl_pool_instance *i)
-{
-	u->instances += !pool_is_sleeper(i);
-	u->bytes += i->bytes;
-	if (pool_is_saving(i))
-		u->leaving_bytes += i->bytes;
-	if (i->state >= POOL_DRAINING) {
-		u->leaving++;
-		u->leaving_bytes += i->bytes;
-	}
-	if (i->state == POOL_DRAINING && pool_may_be_calling(i) && JSL_RULE(W8_HELD)) {
-		u->held++;
-		u->held_bytes += i->bytes;
-	}
-}
-
-static void count_instance(struct jsl_pool *p, const struct jsl_pool_instance *i)
-{
-	struct pool_owner *o = i->version->owner;
-
-	add(i->role == POOL_REGULAR ? &p->usage : &p->extra, i);
-	if (i->state == POOL_SLEEPING)
-		p->sleeping_bytes += i->bytes;
-	else
-		add(i->role == POOL_REGULAR ? &o->usage : &o->extra, i);
-	p->sleepers += pool_is_sleeper(i);
-	o->sleepers += pool_is_sleeper(i);
-	o->launching[i->role == POOL_GUEST ? POOL_REGULAR : i->role] +=
-		pool_is_launching(i);
-	if (i->role == POOL_GUEST)
-		add(&p->guests, i);
-}
-
-void jsl_pool__count(struct jsl_pool *p)
-{
-	p->usage = p->extra = p->guests = (struct pool_usage){0};
-	p->shares = p->sleeping_bytes = 0;
-	p->sleepers = 0;
-	jsl_list_foreach (it, &p->owners) {
-		struct pool_owner *o = pool_owner_of(it);
-
-		o->usage = o->extra = (struct pool_usage){0};
-		o->sleepers = 0;
-		memset(o->launching, 0, sizeof(o->launching));
-	}
-	jsl_map_foreach (node, &p->versions) {
-		jsl_list_foreach (it, &pool_version_of(node)->instances)
-			count_instance(p, pool_instance_of(it));
-	}
-	jsl_list_foreach (it, &p->owners) {
-		const struct pool_owner *o = pool_owner_of(it);
-
-		if (o->usage.instances > 0 || o->waiting.calls > 0)
-			p->shares += o->share;
-	}
-}
-
-bool jsl_pool__is_above_share(const struct jsl_pool *p, const struct pool_owner *o,
-			      uint64_t more_bytes)
-{
-	uint64_t bytes = o->usage.bytes - o->usage.leaving_bytes + more_bytes;
-	uint64_t shared =
-		p->opts.memory_bytes - jsl_min(p->sleeping_bytes, p->opts.memory_bytes);
-
-	return bytes > shared / jsl_max(p->shares, 1) * o->share;
-}
 
 /* True if @o must give up an instance that is in use. */
 static bool must_yield(const struct search *s, const struct pool_owner *o)
@@ -110,7 +41,7 @@ static bool must_yield(const struct search *s, const struct pool_owner *o)
 		!jsl_pool__is_above_share(s->pool, v->owner, s->bytes));
 }
 
-/* A minimum never evicts, not even by way of the reserve, unless it inherits a place. */
+/* A minimum never evicts, not even by way of the reserve, unless it inherits a slot. */
 static bool is_intruder(const struct search *s, const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
@@ -120,13 +51,13 @@ static bool is_intruder(const struct search *s, const struct jsl_pool_instance *
 	       (old == NULL || (old != v && old->settings.current));
 }
 
-static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_instance *i)
+static enum pool_cost cost_of(const struct search *s, const struct jsl_pool_instance *i)
 {
 	bool was_called = pool_was_called(i);
 	bool is_unused = !was_called && s->now_us >= i->unused_us && JSL_RULE(W8_UNUSED);
 	uint32_t staying = 0;
 
-	if (pool_is_sleeper(i))
+	if (pool_is(i, POOL_ASLEEP))
 		return POOL_CACHED;
 	jsl_list_foreach (it, &i->version->instances) {
 		const struct jsl_pool_instance *other = pool_instance_of(it);
@@ -134,7 +65,7 @@ static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_inst
 		staying += other->state == POOL_SERVING && jsl_list_empty(&other->victim);
 	}
 	if (staying <= jsl_pool__minimum(s->pool, i->version))
-		return is_unused && is_intruder(s, i) ? POOL_UNUSED : POOL_A_MINIMUM;
+		return is_unused && is_intruder(s, i) ? POOL_UNUSED : POOL_MINIMUM;
 	if (i->replaced && i->used_us <= i->version->lag_us &&
 	    (!was_called || s->now_us >= i->version->lag_us))
 		return POOL_ABANDONED;
@@ -143,10 +74,10 @@ static enum pool_harm harm_of(const struct search *s, const struct jsl_pool_inst
 	if (!pool_is_busy(i))
 		return s->now_us - i->used_us >= POOL_GRACE_US ? POOL_LONG_IDLE
 							       : POOL_IDLE;
-	return staying > 1 ? POOL_ONE_OF_SEVERAL : POOL_THE_LAST;
+	return staying > 1 ? POOL_ONE_OF_SEVERAL : POOL_LAST_BUSY;
 }
 
-/* Freezing frees a place of the owner, but no memory. */
+/* Freezing frees a slot of the owner, but no memory. */
 static bool would_hibernate(const struct search *s, const struct jsl_pool_instance *i)
 {
 	return jsl_pool__may_hibernate(s->pool, i) &&
@@ -163,12 +94,12 @@ static uint64_t turn_of(const struct search *s, const struct jsl_pool_instance *
 	return POOL_TURN_US;
 }
 
-static bool may_go(const struct search *s, const struct jsl_pool_instance *i,
-		   enum pool_harm harm)
+static bool is_evictable(const struct search *s, const struct jsl_pool_instance *i,
+			 enum pool_cost cost)
 {
 	const struct jsl_pool_call *head;
 
-	if (harm <= POOL_LONG_IDLE)
+	if (cost <= POOL_LONG_IDLE)
 		return true;
 	if (!must_yield(s, i->version->owner))
 		return false;
@@ -177,7 +108,7 @@ static bool may_go(const struct search *s, const struct jsl_pool_instance *i,
 	if (s->now_us - i->ready_us < turn_of(s, i) && !i->replaced)
 		return false;
 	head = pool_head(s->claimant);
-	return harm < POOL_THE_LAST || i->replaced ||
+	return cost < POOL_LAST_BUSY || i->replaced ||
 	       (head != NULL && s->now_us - head->since_us >= POOL_TURN_US);
 }
 
@@ -204,14 +135,14 @@ static bool is_eligible(const struct search *s, const struct jsl_pool_instance *
 		return false;
 	if (pool_is_frozen(i))
 		return s->only == NULL && JSL_RULE(W25_FROZEN);
-	return i->state == POOL_STARTING || i->state == POOL_SERVING;
+	return pool_is(i, POOL_STARTING) || i->state == POOL_SERVING;
 }
 
-/* The least harm decides, and then the longest time without a call. */
+/* The least cost decides, and then the longest time without a call. */
 static struct jsl_pool_instance *find_victim(const struct search *s)
 {
 	struct jsl_pool_instance *best = NULL;
-	enum pool_harm least = POOL_A_MINIMUM;
+	enum pool_cost least = POOL_MINIMUM;
 
 	jsl_map_foreach (node, &s->pool->versions) {
 		const struct jsl_pool_version *v = pool_version_of(node);
@@ -220,18 +151,18 @@ static struct jsl_pool_instance *find_victim(const struct search *s)
 			continue;
 		jsl_list_foreach (it, &v->instances) {
 			struct jsl_pool_instance *i = pool_instance_of(it);
-			enum pool_harm harm;
+			enum pool_cost cost;
 
 			if (!is_eligible(s, i))
 				continue;
-			harm = i->state == POOL_STARTING ? POOL_IDLE : harm_of(s, i);
-			if (i->state == POOL_STARTING ? !may_abort(s, i)
-						      : !may_go(s, i, harm))
+			cost = pool_is(i, POOL_STARTING) ? POOL_IDLE : cost_of(s, i);
+			if (pool_is(i, POOL_STARTING) ? !may_abort(s, i)
+						      : !is_evictable(s, i, cost))
 				continue;
-			if (best == NULL || harm < least ||
-			    (harm == least && i->used_us < best->used_us)) {
+			if (best == NULL || cost < least ||
+			    (cost == least && i->used_us < best->used_us)) {
 				best = i;
-				least = harm;
+				least = cost;
 			}
 		}
 	}
@@ -290,7 +221,7 @@ static void settle(struct search *s, bool evict)
 
 bool jsl_pool__evict(struct jsl_pool *p, uint64_t now_us,
 		     const struct jsl_pool_version *v, uint64_t bytes, uint64_t missing,
-		     enum pool_harm most)
+		     enum pool_cost most)
 {
 	struct search s = {
 		.pool = p, .now_us = now_us, .claimant = v, .bytes = bytes, .most = most};
@@ -312,7 +243,7 @@ static bool retire_one(const struct search *s, enum jsl_pool_stop why)
 }
 
 bool jsl_pool__displace(struct jsl_pool *p, uint64_t now_us,
-			const struct jsl_pool_version *v, enum pool_harm most)
+			const struct jsl_pool_version *v, enum pool_cost most)
 {
 	struct search s = {.pool = p,
 			   .now_us = now_us,
@@ -347,7 +278,7 @@ static bool exceeds_memory(const struct jsl_pool *p)
 static bool reduce_memory(struct jsl_pool *p, uint64_t now_us)
 {
 	struct search idle = {.pool = p, .now_us = now_us, .most = POOL_IDLE};
-	struct search any = {.pool = p, .now_us = now_us, .most = POOL_A_MINIMUM};
+	struct search any = {.pool = p, .now_us = now_us, .most = POOL_MINIMUM};
 
 	return retire_one(&idle, JSL_POOL_STOP_EVICTED) ||
 	       jsl_pool__evict_sleeping(p, NULL) ||
@@ -356,7 +287,7 @@ static bool reduce_memory(struct jsl_pool *p, uint64_t now_us)
 
 void jsl_pool__enforce(struct jsl_pool *p, uint64_t now_us)
 {
-	struct search s = {.pool = p, .now_us = now_us, .most = POOL_A_MINIMUM};
+	struct search s = {.pool = p, .now_us = now_us, .most = POOL_MINIMUM};
 
 	jsl_list_foreach (it, &p->owners) {
 		const struct pool_owner *o = s.only = pool_owner_of(it);

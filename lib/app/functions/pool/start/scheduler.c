@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The plan of a pool: which instances end, and which start (W2, W3).
+ * Which instances start (W2, W3).
  *
  * Owners take turns to start an instance, and so do the versions of one owner. An owner
  * first starts for calls that have no instance (nested calls before others), then
@@ -9,7 +9,9 @@
  * If a version has a sleeper, its start is a wake, which needs no core (W25).
  */
 
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/eviction/eviction.h"
+#include "app/functions/pool/release/release.h"
+#include "app/functions/pool/start/start.h"
 #include "base/rule.h"
 #include "base/util.h"
 
@@ -18,185 +20,11 @@
 /* The starts of one owner beyond the cores, while its other starts call services. */
 #define NESTED_STARTS 8
 
-enum need {
-	NEED_NESTED,
-	NEED_FIRST,
-	NEED_CANDIDATE,
-	NEED_SUCCESSOR,
-	NEED_MORE,
-	NEED_MINIMUM,
-	NEED_NONE
-};
-
 enum attempt {
 	STARTED,
 	PREPARED, /* instances are leaving to make room */
 	BLOCKED,
 };
-
-/* ---- ends ---- */
-
-static enum jsl_pool_stop idle_reason(const struct jsl_pool_instance *i)
-{
-	if (i->version->gone)
-		return JSL_POOL_STOP_DELETED;
-	return i->replaced ? JSL_POOL_STOP_REPLACED : JSL_POOL_STOP_IDLE;
-}
-
-/* The instances of @v in the states up to @last that count against its part. */
-static uint32_t count_regular(const struct jsl_pool_version *v, enum pool_state last)
-{
-	uint32_t n = 0;
-
-	jsl_list_foreach (it, &v->instances) {
-		const struct jsl_pool_instance *i = pool_instance_of(it);
-
-		n += i->state <= last && !pool_is_sleeper(i) &&
-		     (i->role == POOL_REGULAR || i->state == POOL_SERVING);
-	}
-	return n;
-}
-
-/* W9. The worker that has got the part needs time to start an instance. */
-static uint64_t surplus_end(const struct jsl_pool_instance *i, uint64_t now_us)
-{
-	const struct jsl_pool_version *v = i->version;
-	uint64_t latest_us = v->lowered_us + v->settings.start_ms * UINT64_C(1000);
-	uint64_t used_us = jsl_min(i->running > 0 ? now_us : i->used_us, latest_us);
-
-	return jsl_max(v->lowered_us, JSL_RULE(W9_SURPLUS) ? used_us : 0) +
-	       jsl_max(POOL_GRACE_US, 2 * v->start_us);
-}
-
-/* The youngest instances go first, because the oldest are the hottest. */
-static void shrink(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v)
-{
-	for (struct jsl_list *it = v->instances.prev; it != &v->instances;
-	     it = it->prev) {
-		struct jsl_pool_instance *i = pool_instance_of(it);
-		enum jsl_pool_stop why = idle_reason(i);
-		uint64_t end_us = UINT64_MAX;
-
-		if (i->state == POOL_STARTING && why != JSL_POOL_STOP_IDLE &&
-		    v->waiting.calls == 0)
-			jsl_pool__retire(p, i, why);
-		if (i->state != POOL_SERVING || i->role == POOL_CANDIDATE)
-			continue;
-		if (i->running == 0 && (i->detached == 0 || !JSL_RULE(W20_BUSY)) &&
-		    v->in_state[POOL_SERVING] > jsl_pool__minimum(p, v))
-			end_us = jsl_pool__idle_end(i);
-		if (end_us > now_us &&
-		    count_regular(v, POOL_SERVING) > jsl_pool__maximum(p, v)) {
-			end_us = jsl_min(end_us, surplus_end(i, now_us));
-			why = JSL_POOL_STOP_SURPLUS;
-		}
-		if (end_us > now_us)
-			pool_plan_at(p, end_us);
-		else if (!jsl_pool__may_hibernate(p, i))
-			jsl_pool__retire(p, i, why);
-		else if (jsl_pool__hibernations(p, NULL) == 0)
-			jsl_pool__hibernate(p, now_us, i, why);
-	}
-}
-
-/* A predecessor that still serves after the lag counts against the usual limits again. */
-static void end_lag(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v)
-{
-	if (now_us < v->lag_us) {
-		pool_plan_at(p, v->lag_us);
-		return;
-	}
-	jsl_list_foreach (it, &v->instances) {
-		struct jsl_pool_instance *i = pool_instance_of(it);
-
-		if (i->role == POOL_PREDECESSOR && i->state == POOL_SERVING)
-			i->role = POOL_REGULAR;
-	}
-}
-
-/* ---- needs ---- */
-
-/* W3. True if a further instance would only compete with the others for the cores. */
-static bool lacks_cpu(const struct jsl_pool *p, const struct jsl_pool_version *v)
-{
-	if (!p->cores_full)
-		return false;
-	jsl_list_foreach (it, &v->instances) {
-		const struct jsl_pool_instance *i = pool_instance_of(it);
-
-		if (jsl_pool__takes_calls(i) && !i->waits_for_io)
-			return true;
-	}
-	return !JSL_RULE(W3_WAITS);
-}
-
-static void sample_backlog(const struct jsl_pool *p, uint64_t now_us,
-			   struct jsl_pool_version *v)
-{
-	uint64_t passed_us = now_us - v->sampled_us;
-
-	v->sampled_us = now_us;
-	/* Ticks come only while calls wait, so a long gap was a time without a queue. */
-	if (v->waiting.calls > 0 && passed_us <= 5 * POOL_TICK_US && !lacks_cpu(p, v) &&
-	    v->in_state[POOL_STARTING] == 0)
-		v->backlog_us += passed_us;
-	else
-		v->backlog_us -= jsl_min(v->backlog_us, passed_us);
-}
-
-/* W3. True if a new instance is likely to be sooner, or if a short queue has lasted. */
-static bool is_worth_more(uint64_t now_us, const struct jsl_pool_version *v)
-{
-	uint64_t places = (uint64_t)pool_live(v) * v->settings.concurrency;
-	uint64_t coming = (uint64_t)v->in_state[POOL_STARTING] * v->settings.concurrency;
-	uint64_t stalled_us = now_us - jsl_max(v->progress_us, pool_head(v)->since_us);
-
-	if (v->in_state[POOL_SERVING] == 0 || v->waiting.calls <= coming)
-		return false;
-	return !JSL_RULE(W3_LAZY) || stalled_us > v->start_us ||
-	       (v->waiting.calls - coming) * v->run_us / places > v->start_us ||
-	       v->backlog_us > jsl_max(POOL_SECOND_US, 2 * v->start_us);
-}
-
-static enum need demand_of(const struct jsl_pool *p, uint64_t now_us,
-			   const struct jsl_pool_version *v)
-{
-	uint32_t counted =
-		(uint32_t)jsl_max(count_regular(v, POOL_STOPPING), pool_live(v));
-	bool may_grow = counted < jsl_pool__maximum(p, v) || v->sleeper != NULL ||
-			!JSL_RULE(W2_POOL);
-	bool calls_wait = v->waiting.calls > 0;
-
-	if (pool_is_candidate(v))
-		return jsl_pool__needs_candidate(p, v) ? NEED_CANDIDATE : NEED_NONE;
-	if (may_grow && pool_live(v) == 0 && (calls_wait || v->wanted > 0))
-		return pool_blocks_callers(v) ? NEED_NESTED : NEED_FIRST;
-	if (jsl_pool__needs_successor(v) && now_us >= v->relapses.until_us)
-		return NEED_SUCCESSOR;
-	if (may_grow && pool_live(v) < v->wanted)
-		return NEED_MORE;
-	if (may_grow && calls_wait && !(lacks_cpu(p, v) && JSL_RULE(W3_FULL)) &&
-	    is_worth_more(now_us, v))
-		return NEED_MORE;
-	if (may_grow && pool_live(v) < jsl_pool__minimum(p, v) &&
-	    now_us >= v->relapses.until_us)
-		return NEED_MINIMUM;
-	return NEED_NONE;
-}
-
-static enum need need_of(struct jsl_pool *p, uint64_t now_us,
-			 const struct jsl_pool_version *v)
-{
-	if (now_us < v->failures.until_us) {
-		pool_plan_at(p, v->failures.until_us);
-		return NEED_NONE;
-	}
-	if (now_us < v->relapses.until_us)
-		pool_plan_at(p, v->relapses.until_us);
-	return jsl_pool__has_code(v) ? demand_of(p, now_us, v) : NEED_NONE;
-}
-
-/* ---- starts ---- */
 
 struct round {
 	struct jsl_pool *pool;
@@ -214,7 +42,7 @@ struct round {
 	uint64_t pending_bytes;
 };
 
-static enum pool_role role_for(enum need need)
+static enum pool_role role_for(enum pool_need need)
 {
 	if (need == NEED_CANDIDATE)
 		return POOL_CANDIDATE;
@@ -235,12 +63,12 @@ static enum attempt start(struct round *r, struct jsl_pool_version *v,
 }
 
 /* W8. A nested call does not count on the end of an instance that may be its caller. */
-static uint32_t staying(const struct pool_usage *u, enum need need)
+static uint32_t staying(const struct pool_usage *u, enum pool_need need)
 {
 	return u->instances - u->leaving + (need == NEED_NESTED ? u->held : 0);
 }
 
-static uint64_t staying_bytes(const struct pool_usage *u, enum need need)
+static uint64_t staying_bytes(const struct pool_usage *u, enum pool_need need)
 {
 	return u->bytes - u->leaving_bytes + (need == NEED_NESTED ? u->held_bytes : 0);
 }
@@ -254,15 +82,15 @@ static uint64_t added_bytes(const struct jsl_pool_version *v, uint64_t bytes)
 }
 
 /* A wake that is not the next of its owner interrupts no instance that is in use. */
-static enum pool_harm most_harm(const struct round *r)
+static enum pool_cost max_cost(const struct round *r)
 {
-	return r->pending_wakes > 0 ? POOL_IDLE : POOL_A_MINIMUM;
+	return r->pending_wakes > 0 ? POOL_IDLE : POOL_MINIMUM;
 }
 
-static enum attempt find_place(struct round *r, struct jsl_pool_version *v,
-			       enum need need)
+static enum attempt find_slot(struct round *r, struct jsl_pool_version *v,
+			      enum pool_need need)
 {
-	enum pool_harm most = need <= NEED_FIRST ? most_harm(r) : POOL_UNUSED;
+	enum pool_cost most = need <= NEED_FIRST ? max_cost(r) : POOL_UNUSED;
 	const struct pool_owner *o = v->owner;
 
 	if (staying(&o->usage, need) < o->limit ||
@@ -274,13 +102,13 @@ static enum attempt find_place(struct round *r, struct jsl_pool_version *v,
 
 /* Returns true if @bytes will be free when the leaving instances have ended. */
 static bool free_memory(const struct round *r, const struct jsl_pool_version *v,
-			enum need need, uint64_t bytes)
+			enum pool_need need, uint64_t bytes)
 {
 	struct jsl_pool *p = r->pool;
 	uint64_t overflow = jsl_pool__overflow(p, staying_bytes(&p->extra, need));
 	uint64_t wanted =
 		staying_bytes(&p->usage, need) + overflow + r->promised_bytes + bytes;
-	enum pool_harm most = overflow > 0 ? POOL_LONG_IDLE : most_harm(r);
+	enum pool_cost most = overflow > 0 ? POOL_LONG_IDLE : max_cost(r);
 	uint64_t missing;
 
 	if (need == NEED_MINIMUM && JSL_RULE(W8_MINIMUM))
@@ -294,7 +122,7 @@ static bool free_memory(const struct round *r, const struct jsl_pool_version *v,
 }
 
 static enum attempt find_memory(struct round *r, struct jsl_pool_version *v,
-				enum need need, uint64_t bytes)
+				enum pool_need need, uint64_t bytes)
 {
 	/* The memory of a sleeper that is being saved already counts as leaving. */
 	if (v->sleeper != NULL && !pool_is_saving(v->sleeper))
@@ -321,7 +149,7 @@ static bool await_room(struct round *r, const struct jsl_pool_version *v, uint64
 {
 	/* An instance that has started mostly uses less than it has reserved. */
 	if (jsl_pool__has_extra(v))
-		return v->in_state[POOL_STARTING] > 0;
+		return pool_count(v, POOL_STARTING) > 0;
 	if (jsl_pool__extra_obstacle(r->pool, v, bytes) == 0)
 		return true; /* it is only the turn of another owner */
 	if (!jsl_pool__contest(r->pool, r->now_us, v, bytes))
@@ -334,8 +162,8 @@ static bool await_room(struct round *r, const struct jsl_pool_version *v, uint64
 	return true;
 }
 
-static enum attempt try_extra(struct round *r, struct jsl_pool_version *v, enum need need,
-			      uint64_t bytes)
+static enum attempt try_extra(struct round *r, struct jsl_pool_version *v,
+			      enum pool_need need, uint64_t bytes)
 {
 	uint64_t held_bytes =
 		r->promised_bytes + (r->awaiting != v->owner ? r->awaited_bytes : 0);
@@ -359,15 +187,15 @@ static bool is_at_limit(const struct pool_owner *o)
 }
 
 static enum attempt try_regular(struct round *r, struct jsl_pool_version *v,
-				enum need need, uint64_t bytes)
+				enum pool_need need, uint64_t bytes)
 {
 	const struct jsl_pool *p = r->pool;
 	uint64_t used_bytes = p->usage.bytes + jsl_pool__overflow(p, p->extra.bytes);
 
 	if (is_at_limit(v->owner)) {
-		enum attempt attempt = find_place(r, v, need);
+		enum attempt attempt = find_slot(r, v, need);
 
-		/* An instance that hibernates frees its place at once. */
+		/* An instance that hibernates frees its slot at once. */
 		if (is_at_limit(v->owner))
 			return attempt;
 	}
@@ -378,7 +206,8 @@ static enum attempt try_regular(struct round *r, struct jsl_pool_version *v,
 	return start(r, v, POOL_REGULAR, bytes);
 }
 
-static enum attempt try_start(struct round *r, struct jsl_pool_version *v, enum need need)
+static enum attempt try_start(struct round *r, struct jsl_pool_version *v,
+			      enum pool_need need)
 {
 	uint64_t bytes = v->peak_bytes != 0 ? v->peak_bytes : v->settings.memory_bytes;
 	enum attempt attempt;
@@ -409,7 +238,8 @@ static bool has_core_of_caller(const struct round *r, const struct pool_owner *o
  * W3. Constructors that sleep must not keep the other owners waiting for start_ms. Nor
  * must a deployment that hangs block its working version, or such a version its repair.
  */
-static bool has_core(const struct round *r, const struct pool_owner *o, enum need need)
+static bool has_core(const struct round *r, const struct pool_owner *o,
+		     enum pool_need need)
 {
 	uint32_t cores = r->pool->opts.cores;
 
@@ -424,7 +254,8 @@ static bool has_core(const struct round *r, const struct pool_owner *o, enum nee
  * the front. Only wakes follow a wake that waits, so that several hibernations can run at
  * once.
  */
-static enum attempt try_versions(struct round *r, struct pool_owner *o, enum need need)
+static enum attempt try_versions(struct round *r, struct pool_owner *o,
+				 enum pool_need need)
 {
 	bool may_start = has_core(r, o, need);
 	struct jsl_list *front = &o->versions;
@@ -435,7 +266,8 @@ static enum attempt try_versions(struct round *r, struct pool_owner *o, enum nee
 		bool wakes = v->sleeper != NULL && JSL_RULE(W25_PARALLEL);
 		enum attempt attempt;
 
-		if (!(may_start || wakes) || need_of(r->pool, r->now_us, v) != need)
+		if (!(may_start || wakes) ||
+		    jsl_pool__need_of(r->pool, r->now_us, v) != need)
 			continue;
 		if (!wakes && r->pending_wakes > 0)
 			break;
@@ -462,7 +294,8 @@ static bool take_turn(struct round *r, struct pool_owner *o)
 
 	r->pending_wakes = 0;
 	r->pending_bytes = 0;
-	for (enum need need = NEED_NESTED; need < NEED_NONE && attempt == BLOCKED; need++)
+	for (enum pool_need need = NEED_NESTED; need < NEED_NONE && attempt == BLOCKED;
+	     need++)
 		attempt = try_versions(r, o, need);
 	return attempt == STARTED;
 }
@@ -474,9 +307,9 @@ static void count_starts(struct round *r)
 			const struct jsl_pool_instance *i = pool_instance_of(it);
 			uint64_t slow_us = i->started_us + SLOW_START_US;
 
-			r->launching += pool_is_launching(i);
-			r->calling += pool_is_launching(i) && pool_may_be_calling(i);
-			if (!pool_is_launching(i) || slow_us <= r->now_us)
+			r->launching += pool_is(i, POOL_BOOTING);
+			r->calling += pool_is(i, POOL_BOOTING) && pool_may_be_calling(i);
+			if (!pool_is(i, POOL_BOOTING) || slow_us <= r->now_us)
 				continue;
 			r->fresh++;
 			pool_plan_at(r->pool, slow_us);
@@ -502,36 +335,8 @@ static bool start_one(struct jsl_pool *p, uint64_t now_us)
 	return false;
 }
 
-void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
+void jsl_pool__schedule(struct jsl_pool *p, uint64_t now_us)
 {
-	p->plan_us = UINT64_MAX;
-	jsl_pool__review_sleepers(p, now_us);
-	jsl_map_foreach (it, &p->versions) {
-		struct jsl_pool_version *v = pool_version_of(it);
-
-		jsl_pool__promote(p, now_us, v);
-		sample_backlog(p, now_us, v);
-		shrink(p, now_us, v);
-		end_lag(p, now_us, v);
-		v->obstacle = 0;
-	}
-	jsl_pool__count(p);
-	jsl_pool__enforce(p, now_us);
 	while (start_one(p, now_us))
 		jsl_pool__count(p);
-	jsl_map_foreach (it, &p->versions) {
-		struct jsl_pool_version *v = pool_version_of(it);
-
-		if (need_of(p, now_us, v) == NEED_NONE)
-			v->obstacle = JSL_POOL_BUSY;
-		if (pool_is_candidate(v))
-			jsl_pool__review_candidate(p, now_us, v);
-		jsl_pool__review_guests(p, now_us, v);
-		jsl_pool__review_streams(p, now_us, v);
-		jsl_pool__review_wanted(p, now_us, v);
-		jsl_pool__expire(p, now_us, v);
-		jsl_pool__find_chore(p, now_us, v);
-	}
-	jsl_pool__limit_sleepers(p);
-	jsl_pool__save_ahead(p, now_us);
 }

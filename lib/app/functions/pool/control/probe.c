@@ -5,9 +5,7 @@
  * because calls will follow.
  */
 
-#include "app/functions/pool/pool_int.h"
-#include "base/rule.h"
-#include "base/util.h"
+#include "app/functions/pool/dispatch/dispatch.h"
 
 /* A version is in use for this time after a call. */
 #define IN_USE_US (60 * POOL_SECOND_US)
@@ -23,45 +21,6 @@ void jsl_pool_fill_answer(const struct jsl_pool *p, uint64_t number,
 	answer->healthy = room.healthy;
 	answer->sleeping = room.sleeping;
 	answer->startup_ms = room.startup_ms;
-}
-
-uint32_t jsl_pool__adoptable(const struct jsl_pool *p, uint64_t rollout)
-{
-	if (rollout == 0 || !JSL_RULE(W2_LAGGING))
-		return 0;
-	return jsl_pool_room(p, jsl_pool_candidate_number(rollout)).healthy;
-}
-
-void jsl_pool__review_wanted(struct jsl_pool *p, uint64_t now_us,
-			     struct jsl_pool_version *v)
-{
-	if (pool_live(v) >= v->wanted || now_us >= v->wanted_until_us)
-		v->wanted = 0;
-	else
-		pool_plan_at(p, v->wanted_until_us);
-}
-
-/* Why the last plan has started no further instance of @v, or 0. */
-static enum jsl_refusal obstacle_of(uint64_t now_us, const struct jsl_pool_version *v)
-{
-	if (now_us < v->failures.until_us)
-		return JSL_REFUSAL_UNABLE;
-	if (v->obstacle == JSL_POOL_NO_MEMORY || v->obstacle == JSL_POOL_OWNER_LIMIT)
-		return JSL_REFUSAL_NO_ROOM;
-	return 0;
-}
-
-enum jsl_refusal jsl_pool__want(struct jsl_pool *p, uint64_t now_us,
-				struct jsl_pool_version *v, uint32_t wanted)
-{
-	enum jsl_refusal refusal = obstacle_of(now_us, v);
-
-	if (refusal != JSL_REFUSAL_UNABLE) {
-		v->wanted = (uint32_t)jsl_max(v->wanted, wanted);
-		v->wanted_until_us = now_us + POOL_GRACE_US;
-		pool_plan_at(p, 0);
-	}
-	return refusal;
 }
 
 static enum jsl_refusal want(struct jsl_pool *p, uint64_t now_us,
@@ -116,5 +75,5 @@ uint32_t jsl_pool_in_use(const struct jsl_pool *p, uint64_t now_us, uint64_t num
 	if (jsl_pool__minimum(p, v) == 0 && !expects_reconnects(v) &&
 	    now_us >= v->used_us + (v->settings.current ? IN_USE_US : POOL_LAG_US))
 		return 0;
-	return v->in_state[POOL_SERVING] - v->with_flaw[POOL_UNHEALTHY];
+	return v->in_state[POOL_SERVING] - v->in_condition[POOL_UNHEALTHY];
 }

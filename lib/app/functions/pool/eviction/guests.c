@@ -7,7 +7,7 @@
  * call evicts no possible caller, and becomes a guest if there is no other room.
  */
 
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/eviction/eviction.h"
 #include "base/rule.h"
 
 bool jsl_pool__admits_guest(const struct jsl_pool *p, const struct jsl_pool_version *v,
@@ -41,7 +41,7 @@ static void review(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance
 	uint64_t end_us = guest_end(p, now_us, i);
 
 	if (!at_limit && p->usage.bytes + i->bytes <= p->opts.memory_bytes) {
-		i->role = POOL_REGULAR;
+		jsl_pool__set_role(i, POOL_REGULAR);
 	} else if (end_us <= now_us) {
 		jsl_pool__retire_or_hibernate(p, now_us, i,
 					      at_limit ? JSL_POOL_STOP_DISPLACED

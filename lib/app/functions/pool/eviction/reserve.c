@@ -7,9 +7,9 @@
  * one may take the pool beyond its memory, or its owner beyond its limit.
  */
 
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/eviction/eviction.h"
+#include "app/functions/pool/release/release.h"
 #include "base/rule.h"
-#include "base/util.h"
 
 /* An extra instance that keeps another owner waiting is stopped at this age. */
 #define CONTESTED_US (60 * POOL_SECOND_US)
@@ -17,7 +17,7 @@
 static bool is_pending(const struct jsl_pool_instance *i)
 {
 	return (i->role == POOL_CANDIDATE || i->role == POOL_SUCCESSOR) &&
-	       i->state <= POOL_SERVING;
+	       pool_is(i, POOL_LIVE);
 }
 
 bool jsl_pool__has_extra(const struct jsl_pool_version *v)
@@ -29,31 +29,9 @@ bool jsl_pool__has_extra(const struct jsl_pool_version *v)
 	return false;
 }
 
-uint64_t jsl_pool__overflow(const struct jsl_pool *p, uint64_t extra_bytes)
-{
-	return extra_bytes - jsl_min(extra_bytes, p->opts.reserve_bytes);
-}
-
 static bool is_launching_extra(const struct pool_owner *o)
 {
 	return o->launching[POOL_CANDIDATE] + o->launching[POOL_SUCCESSOR] > 0;
-}
-
-/* An only instance may exceed the memory, which must not prevent its replacement. */
-static uint64_t staying_bytes(const struct jsl_pool *p)
-{
-	return jsl_min(p->usage.bytes - p->usage.leaving_bytes, p->opts.memory_bytes);
-}
-
-uint64_t jsl_pool__total_bytes(const struct jsl_pool *p)
-{
-	return staying_bytes(p) + p->usage.leaving_bytes + p->extra.bytes;
-}
-
-/* One change may replace each instance of the owner, and add a version. */
-uint64_t jsl_pool__extended_limit(const struct pool_owner *o)
-{
-	return 2 * (uint64_t)o->limit + 1;
 }
 
 enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
@@ -94,7 +72,7 @@ static bool contest_instance(struct jsl_pool *p, uint64_t now_us,
 	if (!is_own && v->obstacle == JSL_POOL_OWNER_LIMIT)
 		return false;
 	if (!is_pending(i))
-		return i->state >= POOL_DRAINING || pool_is_saving(i) ||
+		return pool_is(i, POOL_LEAVING) || pool_is_saving(i) ||
 		       i->role == POOL_PREDECESSOR;
 	if (now_us < i->started_us + CONTESTED_US) {
 		pool_plan_at(p, i->started_us + CONTESTED_US);
@@ -102,7 +80,7 @@ static bool contest_instance(struct jsl_pool *p, uint64_t now_us,
 	}
 	/* A ready candidate of the same owner may be waiting for @v. */
 	if (is_own)
-		return i->state == POOL_STARTING;
+		return pool_is(i, POOL_STARTING);
 	if (p->extra.leaving == 0 && !is_launching_extra(v->owner) && JSL_RULE(W14_TURN))
 		preempt(p, i, JSL_POOL_WAITED);
 	return true;
@@ -113,7 +91,7 @@ static bool evict_sleepers(struct jsl_pool *p, uint64_t now_us,
 			   const struct jsl_pool_version *v, uint64_t bytes)
 {
 	uint64_t most = p->opts.memory_bytes + p->opts.reserve_bytes;
-	uint64_t wanted = staying_bytes(p) + bytes, missing;
+	uint64_t wanted = jsl_pool__staying_bytes(p) + bytes, missing;
 
 	if (wanted <= most)
 		return true;

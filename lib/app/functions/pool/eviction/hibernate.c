@@ -7,14 +7,12 @@
  * sleepers share are in sleepers.c.
  */
 
-#include "app/functions/pool/pool_int.h"
+#include "app/functions/pool/eviction/eviction.h"
 #include "base/rule.h"
 #include "base/util.h"
 
 /* A function can delay its hibernation, so others wait only for drain_us, or this. */
 #define MIN_OVERDUE_US (5 * POOL_SECOND_US)
-/* At most one part in this many of the memory is kept free for the next wake. */
-#define HEADROOM_PARTS 4
 
 /* ---- hibernating ---- */
 
@@ -26,20 +24,21 @@ static bool is_up_to_date(const struct jsl_pool_instance *i)
 }
 
 /* True if @i may hibernate as soon as it is idle. */
-static bool is_worth_keeping(const struct jsl_pool *p, const struct jsl_pool_instance *i)
+bool jsl_pool__is_worth_keeping(const struct jsl_pool *p,
+				const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
 
 	if (p->opts.max_sleeping == 0 || !is_up_to_date(i) || !v->settings.current ||
 	    v->gone || pool_is_candidate(v) || jsl_pool__minimum(p, v) > 0)
 		return false;
-	return i->state == POOL_SERVING && pool_flaw_of(i) == POOL_FLAWLESS &&
+	return i->state == POOL_SERVING && pool_condition_of(i) == POOL_GOOD &&
 	       (pool_live(v) == 1 || !JSL_RULE(W25_LAST));
 }
 
 bool jsl_pool__may_hibernate(const struct jsl_pool *p, const struct jsl_pool_instance *i)
 {
-	return is_worth_keeping(p, i) && i->version->waiting.calls == 0 &&
+	return jsl_pool__is_worth_keeping(p, i) && i->version->waiting.calls == 0 &&
 	       (!pool_is_busy(i) || !JSL_RULE(W25_IDLE));
 }
 
@@ -57,12 +56,12 @@ uint32_t jsl_pool__hibernations(const struct jsl_pool *p,
 	return n;
 }
 
-static void order_hibernation(struct jsl_pool *p, uint64_t now_us,
-			      struct jsl_pool_instance *i)
+void jsl_pool__order_hibernation(struct jsl_pool *p, uint64_t now_us,
+				 struct jsl_pool_instance *i)
 {
 	i->sleep.overdue = false;
 	i->sleep.due_us = now_us + jsl_max(p->opts.drain_us, MIN_OVERDUE_US);
-	jsl_pool__order(p, i, POOL_HIBERNATING);
+	jsl_pool__transition(p, i, POOL_ON_HIBERNATE);
 	pool_plan_at(p, i->sleep.due_us);
 }
 
@@ -72,11 +71,11 @@ void jsl_pool__hibernate(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_in
 	i->sleep = (struct pool_sleep){
 		.instead_of = instead_of, .since_us = now_us, .awake_bytes = i->bytes};
 	i->has_slept = true;
-	i->role = POOL_REGULAR;
+	jsl_pool__set_role(i, POOL_REGULAR);
 	i->version->wanted = 0;
 	/* The failed start of a further instance must not delay the wake. */
 	i->version->failures = (struct pool_backoff){0};
-	order_hibernation(p, now_us, i);
+	jsl_pool__order_hibernation(p, now_us, i);
 	jsl_pool__reserve_disk(p, i);
 }
 
@@ -94,7 +93,7 @@ void jsl_pool_asleep(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instan
 {
 	struct pool_sleep *s = &i->sleep;
 
-	if (i->state != POOL_HIBERNATING)
+	if (!pool_accepts(i, POOL_ON_SAVED))
 		return;
 	if (sleep->image_bytes == 0 && s->image_bytes > 0) {
 		uint64_t pause_us = POOL_SECOND_US << jsl_min(s->failed_saves, 32);
@@ -106,7 +105,7 @@ void jsl_pool_asleep(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instan
 		s->awake_bytes = sleep->bytes;
 	s->image_bytes = sleep->image_bytes;
 	i->bytes = sleep->bytes;
-	jsl_pool__set_state(p, i, s->image_bytes > 0 ? POOL_SLEEPING : POOL_FROZEN);
+	jsl_pool__transition(p, i, s->image_bytes > 0 ? POOL_ON_SAVED : POOL_ON_FROZEN);
 	pool_plan_at(p, 0);
 }
 
@@ -121,17 +120,17 @@ void jsl_pool_cannot_hibernate(struct jsl_pool *p, struct jsl_pool_instance *i)
 void jsl_pool__wake(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
 		    enum pool_role role, uint64_t bytes)
 {
-	i->role = role;
 	i->bytes = jsl_max(i->bytes, bytes);
 	i->waking_us = now_us;
-	jsl_pool__order(p, i, POOL_WAKING);
+	jsl_pool__transition(p, i, POOL_ON_WAKE);
+	jsl_pool__set_role(i, role);
 }
 
 void jsl_pool_awake(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
 {
 	struct jsl_pool_version *v = i->version;
 
-	if (i->state != POOL_WAKING)
+	if (!pool_accepts(i, POOL_ON_AWAKE))
 		return;
 	i->wakes++;
 	i->last_wake_us = now_us - i->waking_us;
@@ -143,7 +142,7 @@ void jsl_pool_awake(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 	v->backlog_us = 0;
 	/* W9. If the part has moved during the sleep, the handover begins only now. */
 	v->lowered_us = now_us;
-	jsl_pool__set_state(p, i, POOL_SERVING);
+	jsl_pool__transition(p, i, POOL_ON_AWAKE);
 	pool_plan_at(p, 0);
 }
 
@@ -187,96 +186,4 @@ void jsl_pool__review_sleepers(struct jsl_pool *p, uint64_t now_us)
 		if (pool_version_of(it)->sleeper != NULL)
 			review(p, now_us, pool_version_of(it)->sleeper);
 	}
-}
-
-/* ---- saves that no call waits for ---- */
-
-/* True if the largest sleeping instance would have to wait for a hibernation. */
-static bool lacks_headroom(const struct jsl_pool *p, uint64_t *ret_bytes)
-{
-	uint64_t used_bytes = p->usage.bytes - p->usage.leaving_bytes, bytes = 0;
-
-	jsl_map_foreach (it, &p->versions) {
-		const struct jsl_pool_instance *i = pool_version_of(it)->sleeper;
-
-		if (i == NULL)
-			continue;
-		if (pool_is_frozen(i))
-			used_bytes -= i->bytes;
-		else if (i->sleep.awake_bytes <= p->opts.memory_bytes / HEADROOM_PARTS)
-			bytes = jsl_max(bytes, i->sleep.awake_bytes);
-	}
-	if (bytes == 0 || used_bytes + bytes <= p->opts.memory_bytes)
-		return false;
-	*ret_bytes = bytes;
-	return true;
-}
-
-/* W8. When a wake that needs @bytes could take the memory of @i. */
-static uint64_t yield_time(const struct jsl_pool *p, uint64_t now_us,
-			   const struct jsl_pool_instance *i, uint64_t bytes)
-{
-	bool must_yield = jsl_pool__is_above_share(p, i->version->owner, bytes);
-
-	return (jsl_pool__may_hibernate(p, i) ? i->used_us : now_us) +
-	       (must_yield ? POOL_TURN_US : POOL_GRACE_US);
-}
-
-static void make_headroom(struct jsl_pool *p, uint64_t now_us, uint64_t bytes)
-{
-	struct jsl_pool_instance *first = NULL;
-	uint64_t first_us = UINT64_MAX;
-
-	jsl_map_foreach (node, &p->versions) {
-		const struct jsl_pool_version *v = pool_version_of(node);
-
-		if (v->owner->sleepers >= v->owner->max_sleepers)
-			continue;
-		jsl_list_foreach (it, &v->instances) {
-			struct jsl_pool_instance *i = pool_instance_of(it);
-			uint64_t at_us = yield_time(p, now_us, i, bytes);
-
-			if (is_worth_keeping(p, i) && i->role == POOL_REGULAR &&
-			    at_us < first_us) {
-				first = i;
-				first_us = at_us;
-			}
-		}
-	}
-	if (first != NULL && first_us <= now_us)
-		jsl_pool__hibernate(p, now_us, first, JSL_POOL_STOP_EVICTED);
-	else
-		pool_plan_at(p, first_us);
-}
-
-static void save_one_frozen(struct jsl_pool *p, uint64_t now_us)
-{
-	jsl_map_foreach (it, &p->versions) {
-		struct jsl_pool_instance *i = pool_version_of(it)->sleeper;
-
-		if (i == NULL || i->state != POOL_FROZEN || i->version->waiting.calls > 0)
-			continue;
-		if (now_us < i->sleep.retry_us) {
-			pool_plan_at(p, i->sleep.retry_us);
-			continue;
-		}
-		jsl_pool__reserve_disk(p, i);
-		if (i->sleep.image_bytes > 0) {
-			order_hibernation(p, now_us, i);
-			return;
-		}
-	}
-}
-
-void jsl_pool__save_ahead(struct jsl_pool *p, uint64_t now_us)
-{
-	uint64_t bytes;
-
-	if (p->sleepers == 0 || p->opts.hibernation_bytes == 0)
-		return;
-	if (p->sleepers < p->opts.max_sleeping && lacks_headroom(p, &bytes) &&
-	    jsl_pool__hibernations(p, NULL) < p->opts.cores && JSL_RULE(W25_HEADROOM))
-		make_headroom(p, now_us, bytes);
-	if (jsl_pool__hibernations(p, NULL) == 0 && JSL_RULE(W25_RETRY))
-		save_one_frozen(p, now_us);
 }

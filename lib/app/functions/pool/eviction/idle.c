@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The instances that stop or hibernate because they are idle, or because they exceed the
+ * part of their worker (W9).
+ */
+
+#include "app/functions/pool/eviction/eviction.h"
+#include "base/rule.h"
+#include "base/util.h"
+
+static enum jsl_pool_stop idle_reason(const struct jsl_pool_instance *i)
+{
+	if (i->version->gone)
+		return JSL_POOL_STOP_DELETED;
+	return i->replaced ? JSL_POOL_STOP_REPLACED : JSL_POOL_STOP_IDLE;
+}
+
+/* W9. The worker that has got the part needs time to start an instance. */
+static uint64_t surplus_end(const struct jsl_pool_instance *i, uint64_t now_us)
+{
+	const struct jsl_pool_version *v = i->version;
+	uint64_t latest_us = v->lowered_us + v->settings.start_ms * UINT64_C(1000);
+	uint64_t used_us = jsl_min(i->running > 0 ? now_us : i->used_us, latest_us);
+
+	return jsl_max(v->lowered_us, JSL_RULE(W9_SURPLUS) ? used_us : 0) +
+	       jsl_max(POOL_GRACE_US, 2 * v->start_us);
+}
+
+/* The youngest instances go first, because the oldest are the hottest. */
+void jsl_pool__scale_in(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v)
+{
+	for (struct jsl_list *it = v->instances.prev; it != &v->instances;
+	     it = it->prev) {
+		struct jsl_pool_instance *i = pool_instance_of(it);
+		enum jsl_pool_stop why = idle_reason(i);
+		uint64_t end_us = UINT64_MAX;
+
+		if (pool_is(i, POOL_STARTING) && why != JSL_POOL_STOP_IDLE &&
+		    v->waiting.calls == 0)
+			jsl_pool__retire(p, i, why);
+		if (i->state != POOL_SERVING || i->role == POOL_CANDIDATE)
+			continue;
+		if (i->running == 0 && (i->detached == 0 || !JSL_RULE(W20_BUSY)) &&
+		    v->in_state[POOL_SERVING] > jsl_pool__minimum(p, v))
+			end_us = jsl_pool__idle_end(i);
+		if (end_us > now_us &&
+		    jsl_pool__count_regular(v, POOL_LIVE) > jsl_pool__maximum(p, v)) {
+			end_us = jsl_min(end_us, surplus_end(i, now_us));
+			why = JSL_POOL_STOP_SURPLUS;
+		}
+		if (end_us > now_us)
+			pool_plan_at(p, end_us);
+		else if (!jsl_pool__may_hibernate(p, i))
+			jsl_pool__retire(p, i, why);
+		else if (jsl_pool__hibernations(p, NULL) == 0)
+			jsl_pool__hibernate(p, now_us, i, why);
+	}
+}
