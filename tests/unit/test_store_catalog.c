@@ -157,6 +157,29 @@ START_TEST(w1_endpoints_follow_the_key_of_their_owner)
 }
 END_TEST
 
+START_TEST(w1_hosting_raises_only_the_automatic_quota_of_instances)
+{
+	static const struct {
+		uint32_t running, instances, expected;
+	} rows[] = {{0, 0, 32}, {3, 0, 3}, {0, 8, 8}};
+
+	begin();
+	make_key("k", 10);
+	deploy("k", "f", 1);
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
+		struct sim_draft *d = sim_draft_key("k");
+
+		JSL_STORE_SET(&d->key, hosting, true);
+		JSL_STORE_SET(&d->key, running, rows[i].running);
+		JSL_STORE_SET(&d->key, instances, rows[i].instances);
+		EXPECT(d, OK);
+		sim_run_for(MS(1000)); /* the reply does not wait for the catalogs */
+		ck_assert_uint_eq(find(SECOND, "f")->owner_instances, rows[i].expected);
+	}
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(w1_a_new_leader_sends_nothing_to_a_current_catalog)
 {
 	begin();
@@ -374,6 +397,7 @@ END_TEST
 
 SUITE_MAIN("catalogs", w1_has_the_listed_versions, w1_a_change_waits_for_a_slow_gateway,
 	   w1_endpoints_follow_the_key_of_their_owner,
+	   w1_hosting_raises_only_the_automatic_quota_of_instances,
 	   w1_a_new_leader_sends_nothing_to_a_current_catalog,
 	   w1_a_leader_of_another_release_sends_all_endpoints,
 	   w1_a_node_that_was_cut_off_catches_up,

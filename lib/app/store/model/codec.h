@@ -48,7 +48,8 @@
 /* The `owner` that stands for the administrators. No API key can have this name. */
 #define JSL_STORE_ADMIN_NAME "@admin"
 
-#define JSL_STORE_INSTANCES_DEFAULT 8 /* of a key on each worker */
+#define JSL_STORE_INSTANCES_DEFAULT 8  /* of a key on each worker */
+#define JSL_STORE_INSTANCES_HOSTING 32 /* likewise, if the key has `hosting` */
 
 #define JSL_STORE_KEY_MAX 1024 /* bytes of a packed ApiKey in an RPC, without domains */
 
@@ -144,7 +145,9 @@ static inline uint32_t jsl_store_key_instances(const Store__ApiKey *key)
 {
 	if (key->instances != 0)
 		return key->instances;
-	return key->running != 0 ? key->running : JSL_STORE_INSTANCES_DEFAULT;
+	if (key->running != 0)
+		return key->running;
+	return key->hosting ? JSL_STORE_INSTANCES_HOSTING : JSL_STORE_INSTANCES_DEFAULT;
 }
 
 /* The seed of a hash that is stored, and so must be equal on all nodes. */
