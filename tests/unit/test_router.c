@@ -507,23 +507,57 @@ START_TEST(w1_a_refused_call_ends_only_when_no_leader_is_expected)
 }
 END_TEST
 
+/* Lets the workers refuse @c until it ends for lack of a leader. Returns the seconds. */
+static uint64_t refuse_until_end(struct jsl_router *r, uint64_t since_us,
+				 struct jsl_router_call *c)
+{
+	const struct jsl_message_answer refusal = {.kind = JSL_ANSWER_REFUSED,
+						   .refusal = JSL_REFUSAL_UNKNOWN};
+	struct jsl_router_action a = {0};
+	uint64_t now_us = since_us;
+
+	while (a.kind != JSL_ROUTER_END) {
+		now_us += 1000;
+		jsl_router_timer(r, now_us);
+		if (jsl_router_next(r, now_us, &a) && a.kind == JSL_ROUTER_SEND)
+			ck_assert(!jsl_router_answered(r, now_us, c, &refusal));
+	}
+	ck_assert_int_eq(a.end, JSL_ROUTER_NO_LEADER);
+	return (now_us - since_us) / 1000000;
+}
+
 START_TEST(w1_without_a_leader_a_silent_worker_gets_time_to_recover)
 {
+	for (size_t workers = 1; workers <= 2; workers++) {
+		struct jsl_router_call c = {.wait_ms = 60000};
+		struct jsl_router *r = jsl_router_new(1);
+
+		ck_assert_int_eq(set_members(r, workers), 0);
+		jsl_router_set_leaderless(r, true);
+		jsl_router_pinged(r, 1, false);
+		ck_assert_int_eq(jsl_router_call(r, NOW_US, &single, &c), 0);
+		ck_assert_uint_eq(refuse_until_end(r, NOW_US, &c), workers == 1 ? 60 : 5);
+		jsl_router_free(r);
+	}
+}
+END_TEST
+
+START_TEST(w1_the_only_worker_gets_time_to_return_and_to_be_elected)
+{
+	const uint64_t return_us = NOW_US + 30000000;
 	struct jsl_router_call c = {.wait_ms = 60000};
 	struct jsl_router *r = jsl_router_new(1);
 	struct jsl_router_action a;
-	uint64_t now_us = NOW_US;
 
-	ck_assert_int_eq(set_members(r, 1), 0);
 	jsl_router_set_leaderless(r, true);
-	jsl_router_pinged(r, 1, false);
-	ck_assert_int_eq(jsl_router_call(r, now_us, &single, &c), 0);
-	while (!jsl_router_next(r, now_us, &a) || a.kind == JSL_ROUTER_PING) {
-		now_us += 1000;
-		jsl_router_timer(r, now_us);
-	}
-	ck_assert(a.kind == JSL_ROUTER_END && a.end == JSL_ROUTER_NO_LEADER);
-	ck_assert_uint_eq((now_us - NOW_US) / 1000000, 5);
+	ck_assert_int_eq(jsl_router_call(r, NOW_US, &single, &c), 0);
+	ck_assert(!jsl_router_next(r, NOW_US, &a));
+	ck_assert(!jsl_router_awaits_start(r, &c));
+	ck_assert_int_eq(set_members(r, 1), 0);
+	ck_assert(jsl_router_next(r, return_us, &a) && a.kind == JSL_ROUTER_SEND);
+	ck_assert(jsl_router_awaits_start(r, &c));
+	jsl_router_failed(r, return_us, &c, JSL_ROUTER_CONGESTED);
+	ck_assert_uint_eq(refuse_until_end(r, return_us, &c), 10);
 	jsl_router_free(r);
 }
 END_TEST
@@ -599,6 +633,7 @@ SUITE_MAIN("router", w2_only_a_load_that_outlasts_a_start_spreads,
 	   a_search_ends_with_the_first_free_instance,
 	   silent_workers_do_not_use_up_a_short_wait,
 	   w1_a_refused_call_ends_only_when_no_leader_is_expected,
+	   w1_the_only_worker_gets_time_to_return_and_to_be_elected,
 	   w1_without_a_leader_a_silent_worker_gets_time_to_recover,
 	   w5_a_delayed_reply_allows_no_second_run,
 	   w16_only_a_possible_successor_is_waited_for,

@@ -28,6 +28,8 @@
 #define CRAMPED_PATIENCE_MS (4 * PATIENCE_MS)
 #define BOUNCES_MAX	    16 /* the patience stops doubling */
 #define REPULSES_MAX	    3  /* the call is refused */
+/* A worker that ends an outage may be the only voter too, and has yet to be elected. */
+#define RETURN_US (10000 * US_PER_MS)
 
 struct jsl_router {
 	struct jsl_roster roster;
@@ -36,6 +38,9 @@ struct jsl_router {
 	struct jsl_list ready, waiting;
 	size_t n_calls, n_seats;
 	bool leaderless;
+	bool has_outage;     /* no worker is usable */
+	uint64_t outage_us;  /* when that was last the case; 0: never */
+	uint64_t edition;    /* of the roster, when has_outage was set */
 	uint64_t tick_at_us; /* UINT64_MAX: nothing is watched, and no call waits */
 };
 
@@ -155,6 +160,12 @@ void jsl_router_cancel(struct jsl_router *r, struct jsl_router_call *c)
 	if (c->seat != NULL)
 		unseat(c, 0, NULL);
 	finish(r, c);
+}
+
+bool jsl_router_awaits_start(const struct jsl_router *r, const struct jsl_router_call *c)
+{
+	return c->seat != NULL && !c->streaming &&
+	       (c->seat->ready == 0 || c->seat->heard_us <= r->outage_us);
 }
 
 /* ---- answers and failures (W5) ---- */
@@ -293,12 +304,36 @@ static void send_to(struct jsl_router *r, struct jsl_router_call *c,
 	};
 }
 
-/* W1. No worker takes @c now, but a silent one may have its code and recover. */
+static void track_outage(struct jsl_router *r, uint64_t now_us)
+{
+	bool had_outage = r->has_outage;
+
+	if (r->edition != r->roster.edition)
+		r->has_outage = jsl_router_stats(r).usable == 0;
+	r->edition = r->roster.edition;
+	if (had_outage || r->has_outage)
+		r->outage_us = now_us;
+}
+
+/*
+ * W1. No worker takes @c now. It still waits while the only worker may be restarting, or
+ * while a silent worker may have its code and recover.
+ */
 static bool needs_leader(const struct jsl_router *r, uint64_t now_us,
 			 const struct jsl_router_call *c)
 {
-	return r->leaderless && (jsl_router_stats(r).doubted == 0 ||
-				 now_us - c->since_us >= JSL_ROUTER_LOST_US);
+	if (!r->leaderless || (r->outage_us != 0 && now_us < r->outage_us + RETURN_US))
+		return false;
+	return jsl_router_stats(r).doubted == 0 ||
+	       now_us - c->since_us >= JSL_ROUTER_LOST_US;
+}
+
+static enum jsl_router_end timeout_of(const struct jsl_router *r,
+				      const struct jsl_router_call *c)
+{
+	if (c->crowded)
+		return JSL_ROUTER_NO_PLACE;
+	return r->leaderless ? JSL_ROUTER_NO_LEADER : JSL_ROUTER_NO_WORKER;
 }
 
 /* W20. Replace @seat if it cannot take the stream of @c. Returns NULL if @c ends. */
@@ -362,7 +397,7 @@ static bool step(struct jsl_router *r, uint64_t now_us, struct jsl_router_call *
 		c->end = JSL_ROUTER_WORKER_LOST;
 	if (c->end == 0 && c->search_us == 0 &&
 	    now_us - c->since_us >= c->wait_ms * US_PER_MS)
-		c->end = c->crowded ? JSL_ROUTER_NO_PLACE : JSL_ROUTER_NO_WORKER;
+		c->end = timeout_of(r, c);
 	if (c->end == 0)
 		return place(r, now_us, c, ret);
 	ret->kind = JSL_ROUTER_END;
@@ -406,6 +441,7 @@ bool jsl_router_next(struct jsl_router *r, uint64_t now_us, struct jsl_router_ac
 {
 	uint64_t worker;
 
+	track_outage(r, now_us);
 	if (r->roster.news)
 		wake(r);
 	r->roster.news = false;

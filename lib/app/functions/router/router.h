@@ -129,7 +129,10 @@ void jsl_router_pinged(struct jsl_router *r, uint64_t worker, bool replied);
  * error. */
 void jsl_router_probed(struct jsl_router *r, uint64_t now_us, uint64_t worker,
 		       uint64_t number, const struct jsl_message_answer *answer);
-/** While no leader is expected, a call that all workers refuse ends at once (W1). */
+/**
+ * While no leader is expected, a call that all workers refuse ends at once (W1). If there
+ * is no worker at all, or the first one has only just returned, the call waits.
+ */
 void jsl_router_set_leaderless(struct jsl_router *r, bool leaderless);
 
 /** Begin @c, which is borrowed until it ends. Returns 0 or -ENOMEM. */
@@ -146,6 +149,8 @@ void jsl_router_failed(struct jsl_router *r, uint64_t now_us, struct jsl_router_
 		       enum jsl_router_failure failure);
 /** End @c now. The caller cancels its request, if it has one. */
 void jsl_router_cancel(struct jsl_router *r, struct jsl_router_call *c);
+/** True if @c is at a worker that is not known to have a ready instance for it. */
+bool jsl_router_awaits_start(const struct jsl_router *r, const struct jsl_router_call *c);
 
 struct jsl_router_stats jsl_router_stats(const struct jsl_router *r);
 /** Returns NULL, or the text of a broken invariant. */

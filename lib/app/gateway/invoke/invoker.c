@@ -432,14 +432,21 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 void jsl_invoker_changed(struct jsl_invoker *v)
 {
 	v->stale = true;
-	if (!jsl_list_empty(&v->calls) || !jsl_list_empty(&v->queries))
-		wake(v);
+	wake(v);
 }
 
 bool jsl_invoker_has_worker(struct jsl_invoker *v)
 {
 	pump(v, jsl_now_us());
 	return jsl_router_stats(v->router).usable > 0;
+}
+
+bool jsl_invoker_awaits_start(const struct jsl_invoker *v)
+{
+	jsl_list_foreach (it, &v->calls)
+		if (jsl_router_awaits_start(v->router, &invocation_of(it)->routed))
+			return true;
+	return false;
 }
 
 /* ---- calls ---- */

@@ -57,6 +57,9 @@ void jsl_invoker_changed(struct jsl_invoker *invoker);
 /** True if a worker that runs handlers is alive, and is not known to be unreachable. */
 bool jsl_invoker_has_worker(struct jsl_invoker *invoker);
 
+/** True if a call is probably waiting for the start of an instance. */
+bool jsl_invoker_awaits_start(const struct jsl_invoker *invoker);
+
 /**
  * Call the handler @endpoint. @endpoint and @call are copied. @done gets exactly one end,
  * unless the call is cancelled. *@ret_invocation is valid until then. @nested: a function
