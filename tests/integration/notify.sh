@@ -31,7 +31,9 @@ node_kill gateway TERM
 node_kill peer-1 TERM
 for ear in peer-ear gateway-ear; do wait_for "$ear to hear of the end" told STOPPING=1 $ear; done
 same "messages of the peer" "listening READY=1 STOPPING=1 " "$(heard peer-ear)"
-same "messages of the gateway" "listening READY=1 STOPPING=1 " "$(heard gateway-ear)"
+same "messages of the gateway" \
+	"listening FDSTOREREMOVE=1 FDNAME=http FDSTORE=1 FDNAME=http READY=1 STOPPING=1 " \
+	"$(heard gateway-ear)"
 
 # A peer that cannot start never sends READY=1. A peer starts even if nobody listens at the socket.
 echo 'colour = "red"' >"$dir/bad.conf"

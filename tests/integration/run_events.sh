@@ -59,8 +59,8 @@ finish worker "stdout 1 restart stdout 1 stderr 2 stdout 3"
 
 begin drain
 kill -TERM "${pids[gateway-100]}"
-is_closed() { ! curl -s -m 5 -o /dev/null "$url/healthz"; }
-wait_for "the gateway to stop listening" is_closed
+is_draining() { ! curl -sf -m 5 -o /dev/null "$url/healthz"; }
+wait_for "the gateway to drain" is_draining
 step drain 2 2
 finish drain "stdout 1 stderr 2 stdout 3"
 reap gateway-100

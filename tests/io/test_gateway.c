@@ -9,6 +9,7 @@
 #include "gateway_fixture.h"
 #include "../lib/suite.h"
 
+#include "app/store/model/codec.h"
 #include "base/util.h"
 
 #define OK(text)                                                   \
@@ -342,12 +343,29 @@ START_TEST(shows_the_cluster)
 }
 END_TEST
 
+/* The greeting of a leader that has no catalog to send. */
+static void welcome(struct fixture *f)
+{
+	struct jsl_service_event event = {.type = JSL_SERVICE_FROM_LEADER};
+	Store__Welcome greeting = STORE__WELCOME__INIT;
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	m.welcome = &greeting;
+	event.data = jsl_store_pack(&m.base);
+	jsl_gateway_service(f->gateway, &event);
+	jsl_blob_unref(event.data);
+}
+
 START_TEST(reports_health_readiness_and_metrics)
 {
 	struct fixture f;
 	struct client c;
 
 	fixture_init(&f);
+	fixture_get(&f, &c, "/readyz", "");
+	ck_assert_int_eq(client_status(&c), 503); /* the store has not been heard */
+	client_close(&c);
+	welcome(&f);
 	fixture_get(&f, &c, "/readyz", "");
 	ck_assert_int_eq(client_status(&c), 200);
 	client_close(&c);
@@ -365,7 +383,7 @@ START_TEST(reports_health_readiness_and_metrics)
 	ck_assert(fixture_has(&c,
 			      "Content-Type: text/plain; version=0.0.4; charset=utf-8"));
 	ck_assert_ptr_nonnull(strstr(c.text, "# TYPE jsl_http_requests_total counter\n"
-					     "jsl_http_requests_total 5\n"));
+					     "jsl_http_requests_total 6\n"));
 	ck_assert_ptr_nonnull(strstr(c.text, "# HELP jsl_cache_entries "));
 	client_close(&c);
 	fixture_deinit(&f);

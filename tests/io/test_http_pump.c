@@ -49,7 +49,6 @@ static void start(uint64_t request_ms)
 	jsl_ledger_init(&ledger);
 	opts.ledger = &ledger;
 	opts.connections = 4;
-	opts.drain_ms = 50;
 	server_start(&s, opts);
 }
 
@@ -727,7 +726,6 @@ START_TEST(a_drain_closes_endless_streams_and_waits_for_downloads)
 	call(GET(""));
 	respond_with_events();
 	jsl_http_drain(s.http, on_drained, &drained);
-	write_text("still open");
 	expect_end(JSL_HTTP_END_GONE);
 	resume(file);
 	write_text("the rest");

@@ -397,7 +397,7 @@ START_TEST(a_drain_finishes_what_is_served)
 	jsl_http_drain(s.http, on_drained, &drained);
 	client_say(&idle, "GET /hello HTTP/1.1\r\n" HOST "\r\n");
 	client_hear(&idle, 0);
-	ck_assert_ptr_nonnull(strstr(idle.text, "HTTP/1.1 503 "));
+	ck_assert_ptr_nonnull(strstr(idle.text, "Connection: close\r\n\r\nhello"));
 	ck_assert(!drained);
 	jsl_http_reply_text(s.held, 200, "slow");
 	client_hear(&busy, 1);
@@ -406,6 +406,65 @@ START_TEST(a_drain_finishes_what_is_served)
 	ck_assert(drained);
 	client_close(&idle);
 	client_close(&busy);
+	server_free(&s);
+}
+END_TEST
+
+static bool is_set(void *arg)
+{
+	return *(bool *)arg;
+}
+
+START_TEST(a_second_drain_aborts_only_the_requests_of_the_first)
+{
+	struct jsl_http_req *late_req;
+	struct client early, late;
+	bool drained = false;
+	struct server s;
+
+	server_new(&s, NULL, 100);
+	early = client_open(s.base, s.port);
+	client_say(&early, SLOW);
+	ck_assert(client_until(s.base, is_held, &s));
+	jsl_http_drain(s.http, on_drained, &drained);
+	s.held = NULL;
+	late = client_open(s.base, s.port);
+	client_say(&late, SLOW);
+	ck_assert(client_until(s.base, is_held, &s));
+	late_req = s.held;
+	ck_assert(!jsl_http_is_draining(late_req));
+
+	jsl_http_close(s.http);
+	jsl_http_drain(s.http, on_drained, &drained);
+	client_hear(&early, 0);
+	ck_assert(s.gone == 1 && !drained && jsl_http_is_draining(late_req));
+	jsl_http_reply_text(late_req, 200, "slow");
+	client_hear(&late, 0);
+	ck_assert_int_eq(client_status(&late), 200);
+	ck_assert(client_until(s.base, is_set, &drained));
+	client_close(&early);
+	client_close(&late);
+	server_free(&s);
+}
+END_TEST
+
+START_TEST(a_starting_server_holds_calls_and_serves_other_routes)
+{
+	struct jsl_http_opts opts = JSL_HTTP_OPTS_INIT;
+	struct server s = {0};
+	struct client c;
+
+	opts.holds = true;
+	server_start(&s, opts);
+	c = client_open(s.base, s.port);
+	client_say(&c, "POST /call HTTP/1.1\r\n" HOST "Content-Length: 2\r\n\r\nab");
+	for (int i = 0; i < 2; i++)
+		ck_assert_int_eq(ask(&s, "GET /hello HTTP/1.1\r\n" HOST "\r\n"), 200);
+	ck_assert_ptr_null(s.held);
+	jsl_http_release(s.http);
+	ck_assert(client_until(s.base, is_held, &s));
+	ck_assert_mem_eq(jsl_http_body(s.held).data, "ab", 2);
+	client_close(&c);
 	server_free(&s);
 }
 END_TEST
@@ -434,4 +493,7 @@ SUITE_MAIN("http slow", closes_what_is_not_complete_in_time,
 	   tells_when_the_client_resets, a_slow_answer_outlives_the_request_timeout,
 	   free_tells_those_who_wait, refuses_more_connections_than_allowed,
 	   accepts_again_after_running_out_of_descriptors,
-	   a_drain_finishes_what_is_served, a_drain_of_nothing_is_over_at_once)
+	   a_drain_finishes_what_is_served,
+	   a_second_drain_aborts_only_the_requests_of_the_first,
+	   a_starting_server_holds_calls_and_serves_other_routes,
+	   a_drain_of_nothing_is_over_at_once)

@@ -90,13 +90,15 @@ static bool has_parameter(const char *query, const char *parameter)
 static void on_ready(void *arg, struct jsl_http_req *req)
 {
 	struct jsl_monitoring *monitoring = arg;
+	bool for_functions = monitoring->check_gateway != NULL &&
+			     has_parameter(jsl_http_query(req), "for=functions");
 	const char *problem = NULL;
 
-	if (monitoring->check_functions != NULL &&
-	    has_parameter(jsl_http_query(req), "for=functions"))
-		problem = monitoring->check_functions(monitoring->arg);
-	else if (monitoring->ready == NULL || !monitoring->ready(monitoring->arg))
+	if (!for_functions &&
+	    (monitoring->ready == NULL || !monitoring->ready(monitoring->arg)))
 		problem = "no leader that has a worker";
+	else if (monitoring->check_gateway != NULL)
+		problem = monitoring->check_gateway(monitoring->arg, for_functions);
 	if (problem != NULL)
 		jsl_http_reply_text(req, 503, problem);
 	else

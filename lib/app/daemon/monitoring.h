@@ -20,8 +20,8 @@ struct jsl_monitoring {
 	void *arg;
 	/* True if there is a leader with a worker. NULL: never ready. */
 	bool (*ready)(void *arg);
-	/* Returns why calls of functions would fail, or NULL. Only a gateway has it. */
-	const char *(*check_functions)(void *arg);
+	/* Returns why the gateway itself is not ready, or NULL. Only a gateway has it. */
+	const char *(*check_gateway)(void *arg, bool for_functions);
 	/* Append further metrics to those of the log. May be NULL. */
 	void (*metrics)(void *arg, struct evbuffer *out);
 };

@@ -8,6 +8,7 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <event2/event.h>
 #include <openssl/rand.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,9 +32,12 @@
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/util.h"
 
 /* Idempotency-Keys may take this part of the cache's size, in addition to it. */
 #define IDEMPOTENCY_SHARE 4
+
+#define HOLD_MS 10000 /* covers an election */
 
 void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf *conf,
 			   const struct jsl_conf_node *self)
@@ -58,6 +62,7 @@ void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf 
 	opts->max_body_mb = conf->functions.max_body_mb;
 	opts->file_max = (uint64_t)conf->jobs.file_mb << 20;
 	opts->queue_wait_ms = conf->gateway.queue_wait_ms;
+	opts->hold_ms = jsl_min(HOLD_MS, opts->queue_wait_ms);
 	opts->leaderless_ms = conf->functions.leaderless_ms;
 	opts->request_ms = conf->gateway.request_ms;
 	opts->connections = conf->gateway.connections;
@@ -73,13 +78,38 @@ static bool ready(void *arg)
 	return g->cluster.ready(g->cluster.arg);
 }
 
-static const char *check_functions(void *arg)
+static const char *check_gateway(void *arg, bool for_functions)
 {
 	struct jsl_gateway *g = arg;
 
+	if (!for_functions && jsl_store_client_has_old_leader(g->store_client))
+		return NULL;
 	if (!jsl_access_knows_functions(g, jsl_now_us()))
 		return "the functions cannot be looked up without a leader";
-	return jsl_invoker_has_worker(g->invoker) ? NULL : "no worker can be reached";
+	if (for_functions && !jsl_invoker_has_worker(g->invoker))
+		return "no worker can be reached";
+	return NULL;
+}
+
+static void end_hold(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_gateway *g = arg;
+
+	(void)fd;
+	(void)what;
+	event_free(jsl_steal(&g->hold_timer));
+	jsl_http_release(g->http);
+}
+
+/* W27. */
+static bool begin_hold(struct jsl_gateway *g, uint64_t ms)
+{
+	const struct timeval tv = {(time_t)(ms / 1000), (suseconds_t)(ms % 1000 * 1000)};
+
+	if (ms == 0)
+		return true;
+	g->hold_timer = evtimer_new(g->base, end_hold, g);
+	return g->hold_timer != NULL && event_add(g->hold_timer, &tv) == 0;
 }
 
 static void set_hosts(struct jsl_http_opts *http, struct jsl_gateway *g,
@@ -103,12 +133,14 @@ static int start_http(struct jsl_gateway *g, const struct jsl_gateway_opts *opts
 		.logfile = opts->logfile,
 		.arg = g,
 		.ready = ready,
-		.check_functions = check_functions,
+		.check_gateway = check_gateway,
 		.metrics = jsl_gateway_metrics_write,
 	};
 	http.base = opts->base;
 	http.log = opts->log;
 	http.addr = opts->http;
+	http.listener = opts->listener;
+	http.holds = g->hold_timer != NULL;
 	http.routes = routes;
 	http.n_routes = jsl_routes_bind(g, routes);
 	http.judge_key = jsl_auth_check_secret;
@@ -305,7 +337,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	    jsl_store_link_init(g, on_ended, on_revoked) == 0 && init_health(g) &&
 	    start_invoker(g) == 0 && init_history(g, opts->samples) && init_calls(g) &&
 	    init_hosts(g, opts) && init_page(g, opts) &&
-	    copy_list(&g->network, &opts->network))
+	    copy_list(&g->network, &opts->network) && begin_hold(g, opts->hold_ms))
 		r = start_http(g, opts, errmsg, errmsg_size);
 	if (r < 0) {
 		jsl_gateway_free(g);
@@ -322,6 +354,8 @@ void jsl_gateway_free(struct jsl_gateway *g)
 		return;
 	jsl_http_free(g->http); /* this ends all requests and with them all flights */
 	assert(g->n_flights == 0 && jsl_list_empty(&g->exchanges));
+	if (g->hold_timer != NULL)
+		event_free(g->hold_timer);
 	jsl_page_free(g->page);
 	jsl_sampler_free(g->sampler);
 	jsl_invoker_free(g->invoker);
@@ -346,8 +380,8 @@ void jsl_gateway_free(struct jsl_gateway *g)
 
 void jsl_gateway_drain(struct jsl_gateway *g, void (*fn)(void *arg), void *arg)
 {
-	jsl_exchange_drain(g);
 	jsl_http_drain(g->http, fn, arg);
+	jsl_exchange_drain(g);
 }
 
 int jsl_gateway_reload(struct jsl_gateway *g, char *errmsg, size_t errmsg_size)
@@ -399,10 +433,21 @@ void jsl_gateway_changed(struct jsl_gateway *g)
 	if (why != NULL)
 		clear_cache(g, why);
 }
+
+static bool knows_store(const struct jsl_gateway *g)
+{
+	const struct jsl_store_client *c = g->store_client;
+
+	return jsl_store_client_has_old_leader(c) ||
+	       jsl_catalog_is_complete(jsl_store_client_catalog(c), jsl_now_us());
+}
+
 void jsl_gateway_service(struct jsl_gateway *g, const struct jsl_service_event *event)
 {
 	/* The store's client drops the keys. */
 	if (event->type == JSL_SERVICE_NEW_HISTORY)
 		clear_cache(g, "the cluster has a new history");
 	jsl_store_link_event(g, event);
+	if (g->hold_timer != NULL && knows_store(g))
+		end_hold(-1, 0, g);
 }

@@ -29,6 +29,8 @@ struct jsl_gateway_opts {
 	struct jsl_logfile *logfile; /* borrowed, for /logs/…; NULL: none */
 	struct jsl_gateway_cluster cluster;
 	struct jsl_addr http;
+	int listener;	  /* see struct jsl_http_opts */
+	uint64_t hold_ms; /* for which calls wait for the first catalog; 0: they do not */
 	const char *token_file;		/* copied; NULL: no token is required */
 	bool change_voters;		/* clients may do so */
 	const char *tls_cert, *tls_key; /* paths (copied) for HTTPS; NULL: HTTP */
@@ -58,6 +60,7 @@ struct jsl_gateway_opts {
 
 #define JSL_GATEWAY_OPTS_INIT                        \
 	{                                            \
+		.listener = -1,                      \
 		.limits = JSL_LIMITS_INIT,           \
 		.body_max = 4u << 20,                \
 		.max_body_mb = 10240,                \
@@ -91,8 +94,8 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 void jsl_gateway_free(struct jsl_gateway *g);
 
 /**
- * Refuse new requests, finish those in progress, then call @fn once from the loop. The
- * caller limits the time and frees the gateway.
+ * Finish the requests in progress, then call @fn once from the loop; see
+ * jsl_http_drain(). The caller limits the time and frees the gateway.
  */
 void jsl_gateway_drain(struct jsl_gateway *g, void (*fn)(void *arg), void *arg);
 

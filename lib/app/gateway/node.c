@@ -3,6 +3,7 @@
  * The gateway of a process; see node.h.
  */
 
+#include <stdlib.h>
 #include <string.h>
 
 #include <event2/event.h>
@@ -11,15 +12,18 @@
 #include <inttypes.h>
 #include <sys/resource.h>
 
+#include "app/daemon/notify.h"
 #include "app/gateway/gateway.h"
+#include "app/gateway/invoke/invoker.h"
 #include "app/gateway/invoke/services.h"
 #include "app/gateway/node.h"
 #include "app/store/model/features.h"
-
-#define FLUSH_POLL_US 10000
+#include "base/cleanup.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/util.h"
 
+#define STOP_POLL_US	  10000
 #define OTHER_DESCRIPTORS 256 /* for links, files and lingering connections */
 
 static void changed(struct daemon_node *owner)
@@ -95,10 +99,27 @@ static void fit_streams(struct jsl_gateway_opts *opts)
 	opts->streams = (uint32_t)most;
 }
 
+static void store_listener(struct gateway_node *n)
+{
+	const char *manager = getenv("NOTIFY_SOCKET");
+	int r;
+
+	if (manager == NULL || *manager == '\0' || n->owner->daemon->options->dev)
+		return;
+	r = jsl_notify_store_listener(manager, jsl_http_listener(n->gateway->http));
+	n->is_managed = r == 0;
+	if (r < 0)
+		jsl_log_write(&n->owner->log, JSL_LOG_WARN, "gateway",
+			      "cannot pass the listening socket to systemd (%s), so the "
+			      "next restart will refuse connections",
+			      strerror(-r));
+}
+
 static int listen_http(struct gateway_node *n)
 {
 	struct jsl_gateway_opts opts = JSL_GATEWAY_OPTS_INIT;
 	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
+	jsl_autoclose int listener = jsl_notify_stored_listener();
 	int r;
 
 	jsl_gateway_opts_conf(&opts, n->owner->daemon->conf, n->owner->self);
@@ -106,10 +127,12 @@ static int listen_http(struct gateway_node *n)
 	opts.log = n->owner->log;
 	opts.logfile = n->owner->logfile;
 	opts.cluster = jsl_gateway_cluster_node(n->node);
+	opts.listener = listener;
 	fit_streams(&opts);
 	r = jsl_gateway_new(&n->gateway, &opts, errmsg, sizeof(errmsg));
 	if (r < 0)
 		return fail(n, r, errmsg);
+	store_listener(n);
 	daemon_announce(n->owner, jsl_gateway_addr(n->gateway));
 	return 0;
 }
@@ -138,47 +161,66 @@ int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
 
 void gateway_node_deinit(struct gateway_node *n)
 {
+	if (n->stop_timer != NULL)
+		event_free(n->stop_timer);
 	jsl_gateway_free(n->gateway);
 	n->gateway = NULL;
 	jsl_node_free(n->node);
 }
 
-static void overdue(evutil_socket_t fd, short what, void *arg)
-{
-	struct gateway_node *n = arg;
+/* ---- the stop (W27) ---- */
 
-	(void)fd;
-	(void)what;
-	jsl_node_leave(n->node);
+static void renew_deadline(struct gateway_node *n)
+{
+	n->deadline_us = jsl_now_us() + n->owner->daemon->conf->queue.drain_ms * 1000;
 }
 
-/* The last bytes of a closed connection may still be in a stream. */
-static void leave_when_flushed(evutil_socket_t fd, short what, void *arg)
+static void next_stage(void *arg)
 {
-	const struct timeval pause = {.tv_usec = FLUSH_POLL_US};
 	struct gateway_node *n = arg;
+
+	switch (n->stage) {
+	case GATEWAY_SERVING: n->stage = GATEWAY_DRAINING; break;
+	case GATEWAY_DRAINING:
+		n->stage = GATEWAY_CLOSED;
+		jsl_http_close(n->gateway->http);
+		break;
+	case GATEWAY_CLOSED: n->stage = GATEWAY_FLUSHING; return;
+	default: return;
+	}
+	renew_deadline(n);
+	jsl_gateway_drain(n->gateway, next_stage, n);
+}
+
+static void check_stop(evutil_socket_t fd, short what, void *arg)
+{
+	struct gateway_node *n = arg;
+	uint64_t now_us = jsl_now_us();
+	bool is_late;
 
 	(void)fd;
 	(void)what;
-	if (jsl_node_streams(n->node) == 0 ||
-	    event_base_once(n->owner->daemon->base, -1, EV_TIMEOUT, leave_when_flushed, n,
-			    &pause) < 0)
+	if (now_us < n->starts_until_us && jsl_invoker_awaits_start(n->gateway->invoker))
+		renew_deadline(n);
+	is_late = now_us >= n->deadline_us;
+	if (n->stage == GATEWAY_FLUSHING && (is_late || jsl_node_streams(n->node) == 0)) {
+		event_del(n->stop_timer);
 		jsl_node_leave(n->node);
+	} else if (is_late) {
+		next_stage(n);
+	}
 }
 
-static void drained(void *arg)
-{
-	leave_when_flushed(-1, 0, arg);
-}
-
+/* An upgrade restarts the gateway right after the peer, when calls wait for starts. */
 void gateway_node_leave(struct gateway_node *n)
 {
-	struct daemon *d = n->owner->daemon;
-	uint64_t ms = d->conf->queue.drain_ms;
-	struct timeval limit = {.tv_sec = (time_t)(ms / 1000),
-				.tv_usec = (suseconds_t)(ms % 1000 * 1000)};
+	const struct timeval interval = {.tv_usec = STOP_POLL_US};
 
-	jsl_gateway_drain(n->gateway, drained, n);
-	if (event_base_once(d->base, -1, EV_TIMEOUT, overdue, n, &limit) < 0)
+	if (n->is_managed)
+		n->starts_until_us = jsl_now_us() + n->gateway->queue_wait_ms * 1000;
+	n->stop_timer = event_new(n->owner->daemon->base, -1, EV_PERSIST, check_stop, n);
+	if (n->stop_timer != NULL && event_add(n->stop_timer, &interval) == 0)
+		next_stage(n);
+	else
 		jsl_node_leave(n->node);
 }

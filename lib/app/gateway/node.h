@@ -10,10 +10,26 @@
 #include "app/daemon/daemon.h"
 #include "app/gateway/core/gateway_int.h"
 
+/* The stages of a stop (W27). */
+enum gateway_stage {
+	GATEWAY_SERVING,
+	GATEWAY_DRAINING, /* it finishes the open requests, and still accepts new ones */
+	GATEWAY_CLOSED,	  /* it finishes those new requests */
+	GATEWAY_FLUSHING, /* the last bytes of a connection may still be in a stream */
+};
+
 struct gateway_node {
 	struct daemon_node *owner;
 	struct jsl_node *node;
 	struct jsl_gateway *gateway;
+	bool is_managed; /* a service manager has got the listener */
+
+	/* While the gateway stops. */
+	enum gateway_stage stage;
+	struct event *stop_timer;
+	uint64_t deadline_us; /* of the stage */
+	uint64_t
+		starts_until_us; /* until then, calls that wait for a start postpone it */
 };
 
 /**
@@ -25,7 +41,7 @@ int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
 		      struct jsl_node_opts *opts);
 void gateway_node_deinit(struct gateway_node *n);
 
-/** Finish the requests in progress, for drain-ms at most; then the node leaves. */
+/** Go through the stages of a stop, after which the node leaves. */
 void gateway_node_leave(struct gateway_node *n);
 
 #endif

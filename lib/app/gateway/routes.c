@@ -90,7 +90,8 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_alias},
 	{JSL_HTTP_DELETE, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_delete_alias},
 	{JSL_HTTP_POST, "/grade-sheet", JSL_HTTP_KEYS, .api = jsl_api_grade_sheet},
-	{JSL_HTTP_GET, "/known-host", JSL_HTTP_PUBLIC, .api = jsl_api_known_host},
+	{JSL_HTTP_GET, "/known-host", JSL_HTTP_PUBLIC, .api = jsl_api_known_host,
+	 .looks_up = true},
 	{JSL_HTTP_POST, "/files", JSL_HTTP_KEYS, .api = jsl_api_upload,
 	 .takes_file = true},
 	{JSL_HTTP_GET, "/files/{sha256}", JSL_HTTP_KEYS, .api = jsl_api_download},
@@ -204,6 +205,7 @@ size_t jsl_routes_bind(struct jsl_gateway *g, struct jsl_http_route *ret_routes)
 			.arg = g,
 			.access = route->access,
 			.is_probe = route->is_probe,
+			.looks_up = route->looks_up,
 			.has_hosts = route->has_hosts,
 			.gate = route->gate,
 		};

@@ -13,6 +13,7 @@ noinst_LTLIBRARIES += %D%/libjsl-http.la
 	%D%/http.h \
 	%D%/http_int.h \
 	%D%/ledger.c %D%/ledger.h \
+	%D%/listener.c \
 	%D%/parser.c %D%/parser.h \
 	%D%/proxy.c %D%/proxy.h \
 	%D%/pump.c \

@@ -25,7 +25,7 @@
 
 #define CHECK_MS       200  /* between two checks of a socket that is not read */
 #define LINGER_QUIET_S 2    /* without input, after which lingering ends */
-#define DRAIN_IDLE_MS  2000 /* after which a drain closes a service connection */
+#define DRAIN_IDLE_MS  2000 /* after which a drain closes an idle connection */
 #define READS_MAX      8    /* at a time, so that other connections get their turn */
 
 static_assert(JSL_HTTP__LINE_MAX <= JSL_HTTP_HEAD_MAX, "the input holds a whole line");
@@ -98,6 +98,13 @@ static int take_head(struct jsl_http__conn *c, size_t len)
 		req->head = (struct jsl_http__head){0};
 		return 400;
 	}
+	return 0;
+}
+
+static void match_request(struct jsl_http__conn *c)
+{
+	struct jsl_http_req *req = &c->req;
+
 	if (c->service != NULL)
 		jsl_http__match_service(&c->http->rules, &req->head, c->service->host,
 					&req->match);
@@ -106,7 +113,6 @@ static int take_head(struct jsl_http__conn *c, size_t len)
 				&c->last_key, &req->match);
 	req->body = jsl_http__body_start(&req->head, req->match.body_max);
 	req->buffer_max = req->match.body_max;
-	return 0;
 }
 
 /* Returns true if the gate of the route claims the request as a call. */
@@ -137,8 +143,9 @@ static int check_request(struct jsl_http__conn *c, const struct jsl_http_pass *p
 	if (!req->is_stranger && req->match.is_known &&
 	    !change_hands(c, jsl_http_key(req), &ledger->admins))
 		return 503;
-	/* A drain may be waiting for the caller of a service. */
-	return status == 0 && c->http->draining && c->service == NULL ? 503 : status;
+	/* This tells load balancers to use another server. */
+	return status == 0 && c->http->draining && req->match.route->is_probe ? 503
+									      : status;
 }
 
 /* Returns false after a refusal. */
@@ -200,20 +207,25 @@ static void allow_streams(struct jsl_http_req *req, const struct jsl_http_stream
 	req->body.max = req->match.body_max = jsl_max(req->buffer_max, s->body_max);
 }
 
-static void begin_request(struct jsl_http__conn *c, size_t head_len)
+/* A request that was held begins again, because its route may have changed. */
+static void begin_request(struct jsl_http__conn *c)
 {
 	struct jsl_http_pass pass = {0};
-	int status = take_head(c, head_len);
+	int status;
 
-	c->req.is_call = status == 0 && ask_gate(&c->req, &pass);
+	match_request(c);
+	if (c->http->holds && jsl_http__needs_lookup(&c->req.match)) {
+		c->phase = JSL_HTTP__HELD;
+		return;
+	}
+	c->req.is_call = ask_gate(&c->req, &pass);
 	if (pass.status != 0) {
 		jsl_http__refuse_call(&c->req, &pass);
 		return;
 	}
 	if (c->req.is_call && !c->req.match.is_streamed)
 		allow_streams(&c->req, &pass.streaming);
-	if (status == 0)
-		status = check_request(c, &pass);
+	status = check_request(c, &pass);
 	if (status != 0) {
 		jsl_http__refuse(&c->req, status);
 		return;
@@ -230,7 +242,7 @@ static void read_head(struct jsl_http__conn *c)
 {
 	struct jsl_http_req *req = &c->req;
 	struct jsl_http__str in = jsl_http__input(c);
-	int len;
+	int len, status;
 
 	/* Some old clients send an empty line behind a body (RFC 9112, 2.2). */
 	if (!req->skipped_line && in.len >= 2 && memcmp(in.p, "\r\n", 2) == 0) {
@@ -241,10 +253,11 @@ static void read_head(struct jsl_http__conn *c)
 	}
 	len = jsl_http__head_end(in.p, in.len, req->scanned);
 	req->scanned = in.len;
-	if (len > 0)
-		begin_request(c, (size_t)len);
-	else if (len < 0)
-		jsl_http__refuse(req, -len);
+	status = len > 0 ? take_head(c, (size_t)len) : -len;
+	if (status != 0)
+		jsl_http__refuse(req, status);
+	else if (len > 0)
+		begin_request(c);
 	else
 		c->closing |= c->eof;
 }
@@ -276,6 +289,8 @@ static void read_request(struct jsl_http__conn *c)
 
 	if (is_in(c, JSL_HTTP__READING_HEAD))
 		read_head(c);
+	if (is_in(c, JSL_HTTP__HELD) && !c->http->holds)
+		begin_request(c);
 	if (is_in(c, JSL_HTTP__READING_BODY) && jsl_http__collect_body(req))
 		call_handler(c);
 	while (is_in(c, JSL_HTTP__HANDLING) && req->on_piece != NULL &&
@@ -418,8 +433,9 @@ static bool wants_input(const struct jsl_http__conn *c)
 
 static enum jsl_http__timer idle_timer_of(const struct jsl_http__conn *c)
 {
-	return c->service == NULL || c->http->draining ? JSL_HTTP__IDLE_TIMER
-						       : JSL_HTTP__NO_TIMER;
+	if (c->draining)
+		return JSL_HTTP__DRAIN_TIMER;
+	return c->service == NULL ? JSL_HTTP__IDLE_TIMER : JSL_HTTP__NO_TIMER;
 }
 
 static enum jsl_http__timer timer_of(const struct jsl_http__conn *c)
@@ -455,7 +471,7 @@ static int arm(struct jsl_http__conn *c, uint64_t now_us)
 
 static uint64_t duration_us(const struct jsl_http__conn *c, enum jsl_http__timer timer)
 {
-	if (timer == JSL_HTTP__IDLE_TIMER && c->service != NULL)
+	if (timer == JSL_HTTP__DRAIN_TIMER)
 		return DRAIN_IDLE_MS * UINT64_C(1000);
 	return timer == JSL_HTTP__CHECK_TIMER ? CHECK_MS * 1000 : c->http->request_us;
 }
@@ -509,6 +525,7 @@ static void serve(struct jsl_http__conn *c)
 {
 	work(c);
 	c->closing |= c->dismissed && c->phase != JSL_HTTP__LINGERING;
+	c->closing |= c->draining && c->req.pump.is_endless;
 	if (c->closing || set_events(c) < 0)
 		jsl_http__conn_free(c);
 }
@@ -616,7 +633,9 @@ static void displace(struct jsl_http__conn *c)
 	if (c->place.resource == JSL_RESOURCE_SPARE && !c->closing) {
 		c->http->stats.displaced++;
 		c->dismissed = true;
-		if (c->phase != JSL_HTTP__READING_HEAD)
+		if (c->phase == JSL_HTTP__HELD)
+			turn_away(c);
+		else if (c->phase != JSL_HTTP__READING_HEAD)
 			c->closing = true;
 		else if (c->place.account == &c->http->ledger->strangers)
 			turn_away(c);
@@ -708,6 +727,7 @@ struct jsl_http__conn *jsl_http__conn_new_service(struct jsl_http *h,
 		return NULL;
 	}
 	c->service = service;
+	c->draining = h->listener == NULL; /* no further drain will follow */
 	c->phase = JSL_HTTP__READING_HEAD;
 	charge_place(c, service->charge.account, JSL_RESOURCE_SPARE);
 	return init(c, h, -1, from) == 0 ? c : NULL;

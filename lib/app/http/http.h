@@ -75,7 +75,9 @@ typedef bool (*jsl_http_gate_fn)(void *arg, const struct jsl_http_req *req,
 enum jsl_http_host_hint {
 	JSL_HTTP_HOST_DIRECT,
 	JSL_HTTP_HOST_FROM_PROXY,
-	JSL_HTTP_HOST_NO_ROUTE, /* a second question: the server lacks the path */
+	/* A second question: the request does not show that it is meant for the server.
+	 */
+	JSL_HTTP_HOST_UNCLEAR,
 };
 
 /** True if the host @name, without a port or a final dot, belongs to foreign code. */
@@ -151,6 +153,7 @@ struct jsl_http_route {
 	const char *bearer_header; /* has the token or key in place of Authorization */
 	bool is_probe;		   /* without a body, it counts for no bound of a key */
 	jsl_http_gate_fn gate;	   /* NULL: no request is a call */
+	bool looks_up;	/* its handler must know all foreign code, as a gate must */
 	bool has_hosts; /* it gets all requests for the hosts of foreign code */
 };
 
@@ -171,7 +174,10 @@ struct jsl_http_opts {
 	uint64_t request_ms;
 	uint32_t connections; /* at once */
 	uint32_t streams;     /* further connections, for the open streams of calls */
-	uint64_t drain_ms;    /* that a drain leaves to their tunnels and event streams */
+	/* A socket of the previous process (borrowed), or -1. The server uses a copy if
+	 * the socket listens on addr, and otherwise shuts the socket down. */
+	int listener;
+	bool holds;		   /* requests, until jsl_http_release() */
 	jsl_http_key_fn judge_key; /* NULL: there are no keys */
 	jsl_http_has_key_fn
 		has_key;	    /* spares judge_key for a repeated key; may be NULL */
@@ -193,7 +199,7 @@ struct jsl_http_opts {
 		.request_ms = 30000,                  \
 		.connections = 1000,                  \
 		.streams = 4096,                      \
-		.drain_ms = 5000,                     \
+		.listener = -1,                       \
 	}
 
 /** Returns NULL if @text is an origin as browsers send it, or else the remedy. */
@@ -220,10 +226,29 @@ int jsl_http_reload(struct jsl_http *h, char *errmsg, size_t errmsg_size);
 void jsl_http_free(struct jsl_http *h);
 
 /**
- * Accept no more connections and answer new requests with 503. After the last open
- * request call @fn once, from the loop.
+ * Stop holding requests. With the option holds, a request waits unless it is a probe, or
+ * can be judged without knowing any key or any foreign code.
+ */
+void jsl_http_release(struct jsl_http *h);
+
+/**
+ * Drain the connections that are open now, and then call @fn once, from the loop. Tunnels
+ * and event streams are closed at once. Other connections are closed after their next
+ * response, or when they have been idle for 2 s. Probes get 503.
+ *
+ * New connections are still served, with one request each, until jsl_http_close(). A
+ * further drain covers them, and aborts the requests that the previous drain has left.
  */
 void jsl_http_drain(struct jsl_http *h, void (*fn)(void *arg), void *arg);
+
+/** True if a drain covers @req, so that its handler should not wait needlessly. */
+bool jsl_http_is_draining(const struct jsl_http_req *req);
+
+/** Close the listener. If another process has a copy of it, new clients wait there. */
+void jsl_http_close(struct jsl_http *h);
+
+/** The listening socket (borrowed), until jsl_http_close(). */
+int jsl_http_listener(const struct jsl_http *h);
 
 /** The address of the server, with the real port if the options had port 0. */
 struct jsl_addr jsl_http_addr(const struct jsl_http *h);

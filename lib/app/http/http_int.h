@@ -5,7 +5,8 @@
 /*
  * Shared by the parts of the HTTP server:
  *
- *	server.c    the options and the listener
+ *	server.c    the options, and the drain
+ *	listener.c  the listening socket
  *	conn.c      a connection: head, body, answer, reset
  *	wake.c      work that the loop does later for it
  *	transport.c its bytes, plain or through TLS
@@ -88,12 +89,11 @@ struct jsl_http__route_match {
 struct jsl_http {
 	struct event_base *base;
 	struct jsl_log log;
-	struct evconnlistener *listener;
-	struct event *retry;	/* accepts again after running out of descriptors */
-	bool shortage_logged;	/* since the last connection */
-	struct event *idle;	/* reports the end of a drain */
-	struct event *deadline; /* of the endless streams in a drain */
-	uint64_t drain_ms;
+	struct evconnlistener *listener; /* NULL after jsl_http_close() */
+	struct event *retry;  /* accepts again after running out of descriptors */
+	bool shortage_logged; /* since the last connection */
+	struct event *idle;   /* checks for the end of a drain */
+	bool holds;	      /* see jsl_http_release() */
 	bool draining;
 	void (*drained)(void *arg);
 	void *drained_arg;
@@ -190,6 +190,7 @@ struct jsl_http_req {
 enum jsl_http__phase {
 	JSL_HTTP__ACCEPTED,	/* not yet counted */
 	JSL_HTTP__READING_HEAD, /* or idle */
+	JSL_HTTP__HELD,		/* the head waits for jsl_http_release() */
 	JSL_HTTP__READING_BODY, /* of a route that takes it whole */
 	JSL_HTTP__HANDLING,	/* the handler has the request; both bodies may stream */
 	JSL_HTTP__WRITING,	/* the rest of the answer */
@@ -200,6 +201,7 @@ enum jsl_http__phase {
 enum jsl_http__timer {
 	JSL_HTTP__NO_TIMER,
 	JSL_HTTP__IDLE_TIMER,	 /* the start of a request */
+	JSL_HTTP__DRAIN_TIMER,	 /* the same during a drain */
 	JSL_HTTP__REQUEST_TIMER, /* the end of its head, or more of its body */
 	JSL_HTTP__CHECK_TIMER,	 /* the next check for a reset */
 	JSL_HTTP__LINGER_TIMER	 /* the client's end of the connection */
@@ -239,6 +241,7 @@ struct jsl_http__conn {
 	bool woken;		  /* and the handler has given it more work */
 	bool closing;		  /* serve() will free it, and write nothing more */
 	bool dismissed;		  /* serve() will write once more, and then close it */
+	bool draining;		  /* a drain covers it */
 	uint64_t unsent;	  /* bytes of the answer, until all of them are written */
 	/* Its last known client holds it in CONNECTIONS, STREAMS, SPARE or LINGERING. */
 	struct jsl_charge place;
@@ -270,6 +273,11 @@ static inline bool jsl_http__is_tunnel(const struct jsl_http_req *req)
 	return req->status == 101;
 }
 
+/* ---- listener.c ---- */
+
+/** Listen on h->addr, with a copy of the socket @inherited if it has that address. */
+int jsl_http__listen(struct jsl_http *h, int inherited, char *errmsg, size_t errmsg_size);
+
 /* ---- conn.c ---- */
 
 /** Serve the socket @fd, which is closed on error. Returns 0 or -ENOMEM. */
@@ -285,7 +293,7 @@ void jsl_http__conn_free(struct jsl_http__conn *c);
 
 /* ---- wake.c ---- */
 
-/** End the drain if no connection is busy. */
+/** Make the loop check whether the drain is over. */
 void jsl_http__check_drain(struct jsl_http *h);
 
 /** Make the loop serve the connection, because its handler has given it work. */
@@ -386,6 +394,9 @@ void jsl_http__match(const struct jsl_http__rules *rules,
 void jsl_http__match_service(const struct jsl_http__rules *rules,
 			     struct jsl_http__head *head, const char *host,
 			     struct jsl_http__route_match *m);
+
+/** True if the response may depend on which keys and which foreign code exist. */
+bool jsl_http__needs_lookup(const struct jsl_http__route_match *m);
 
 /** Check a request that is no call. Returns 0, or the status of the refusal. */
 int jsl_http__check(const struct jsl_http__head *head, struct jsl_http__route_match *m);

@@ -117,7 +117,7 @@ static const char *reason(const struct jsl_http_req *req, int status)
 	case 404: return "there is no such route; /openapi.json lists them";
 	case 405: return "the header Allow lists the methods of this path";
 	case 417: return "the header Expect can only be 100-continue";
-	default: return "this gateway is stopping";
+	default: return "this gateway has too many connections, or too little memory";
 	}
 }
 

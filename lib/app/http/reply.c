@@ -152,8 +152,8 @@ static bool reads_to_end(const struct jsl_http_req *req)
 
 /*
  * A connection serves another request only if the end of this one is beyond doubt. After
- * a refused handshake, a proxy could take it for a tunnel. A server that stops sends its
- * callers elsewhere, because it would refuse their next call (W9).
+ * a refused handshake, a proxy could take it for a tunnel. A server that stops says so,
+ * because the next request might cross the closing of the connection (W27).
  */
 static void set_connection(struct jsl_http_req *req)
 {
@@ -161,7 +161,7 @@ static void set_connection(struct jsl_http_req *req)
 
 	req->ends_early = req->refused || req->ends_by_close || req->is_websocket ||
 			  req->conn->dismissed || !reads_to_end(req) ||
-			  (req->is_call && req->conn->http->draining);
+			  req->conn->http->draining;
 	req->keep_alive =
 		!req->ends_early && !head->close && (head->minor > 0 || head->keep_alive);
 	if (jsl_http__is_tunnel(req)) {

@@ -115,6 +115,8 @@ static bool find_host(const struct jsl_http__rules *rules,
 	if (!rules->is_call_host(rules->host_arg, (struct jsl_bytes){name.p, name.len},
 				 hint))
 		return false;
+	*m = (struct jsl_http__route_match){.body_max = rules->body_max,
+					    .has_own_host = true};
 	route_host(rules, head, name, m);
 	return true;
 }
@@ -328,6 +330,28 @@ static void limit_body(const struct jsl_http__head *head, struct jsl_http__route
 		m->body_max = jsl_min(m->body_max, m->route->body_max);
 }
 
+/* A visitor of foreign code sends no probe, and no credential that the server accepts. */
+static bool is_for_server(const struct jsl_http__route_match *m)
+{
+	if (m->route == NULL || m->route->access == JSL_HTTP_PUBLIC)
+		return false;
+	return m->route->is_probe || (m->host_ok && m->credential_status != 401);
+}
+
+static void match_client(const struct jsl_http__rules *rules,
+			 const struct jsl_http__head *head,
+			 struct jsl_http__last_key *last_key,
+			 struct jsl_http__route_match *m)
+{
+	m->origin_ok = origin_ok(rules, head, m);
+	m->host_ok = m->has_own_host || host_ok(rules, head);
+	if (m->host_ok && m->origin != NULL && is_preflight(head))
+		m->route = &jsl_http__preflight;
+	m->takes_method = m->route != NULL && takes(m->route, head);
+	if (needs_credential(m))
+		m->credential_status = identify(rules, head, last_key, m);
+}
+
 void jsl_http__match(const struct jsl_http__rules *rules,
 		     const struct jsl_http__head *head, bool from_proxy,
 		     struct jsl_http__last_key *last_key, struct jsl_http__route_match *m)
@@ -336,21 +360,21 @@ void jsl_http__match(const struct jsl_http__rules *rules,
 		from_proxy ? JSL_HTTP_HOST_FROM_PROXY : JSL_HTTP_HOST_DIRECT;
 
 	*m = (struct jsl_http__route_match){.body_max = rules->body_max};
-	m->has_own_host = find_host(rules, head, hint, m);
-	if (!m->has_own_host) {
+	if (!find_host(rules, head, hint, m))
 		find_route(rules, head, m);
-		if (m->route == NULL)
-			m->has_own_host =
-				find_host(rules, head, JSL_HTTP_HOST_NO_ROUTE, m);
-	}
-	m->origin_ok = origin_ok(rules, head, m);
-	m->host_ok = m->has_own_host || host_ok(rules, head);
-	if (m->host_ok && m->origin != NULL && is_preflight(head))
-		m->route = &jsl_http__preflight;
-	m->takes_method = m->route != NULL && takes(m->route, head);
-	if (needs_credential(m))
-		m->credential_status = identify(rules, head, last_key, m);
+	match_client(rules, head, last_key, m);
+	if (!m->has_own_host && !is_for_server(m) &&
+	    find_host(rules, head, JSL_HTTP_HOST_UNCLEAR, m))
+		match_client(rules, head, last_key, m);
 	limit_body(head, m);
+}
+
+bool jsl_http__needs_lookup(const struct jsl_http__route_match *m)
+{
+	if (m->route == NULL || m->route->is_probe)
+		return false;
+	return m->route->gate != NULL || m->route->looks_up ||
+	       (m->key_status == 503 && m->route->access == JSL_HTTP_KEYS);
 }
 
 void jsl_http__match_service(const struct jsl_http__rules *rules,

@@ -1,106 +1,44 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The HTTP server: its options, tokens and socket, and its end. conn.c has the
- * connections.
+ * The HTTP server: its options and tokens, its start and its end. listener.c has the
+ * socket, and conn.c has the connections.
  */
 
 #include "config.h"
 
 #include <assert.h>
 #include <errno.h>
-#include <event2/listener.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <openssl/rand.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <jsl/err.h>
-
 #include "base/log.h"
 #include "base/util.h"
 #include "app/http/http_int.h"
 
-#define ACCEPT_RETRY_MS 100
-#define BACKLOG		512
-
-static const uint8_t mapped[12] = {[10] = 0xff, [11] = 0xff};
-
-static socklen_t to_sockaddr(const struct jsl_addr *addr, struct sockaddr_storage *ss)
+static struct jsl_http__conn *conn_of(struct jsl_list *node)
 {
-	struct sockaddr_in *in4 = (struct sockaddr_in *)ss;
-	struct sockaddr_in6 *in6 = (struct sockaddr_in6 *)ss;
-
-	memset(ss, 0, sizeof(*ss));
-	if (memcmp(addr->ip, mapped, sizeof(mapped)) == 0) {
-		in4->sin_family = AF_INET;
-		in4->sin_port = htons(addr->port);
-		memcpy(&in4->sin_addr, addr->ip + sizeof(mapped), 4);
-		return sizeof(*in4);
-	}
-	in6->sin6_family = AF_INET6;
-	in6->sin6_port = htons(addr->port);
-	memcpy(&in6->sin6_addr, addr->ip, sizeof(addr->ip));
-	return sizeof(*in6);
+	return jsl_container_of(node, struct jsl_http__conn, node);
 }
 
-static struct jsl_addr from_sockaddr(const struct sockaddr_storage *ss)
-{
-	const struct sockaddr_in *in4 = (const struct sockaddr_in *)ss;
-	const struct sockaddr_in6 *in6 = (const struct sockaddr_in6 *)ss;
-	struct jsl_addr addr = {0};
+/* ---- the start and the drain ---- */
 
-	if (ss->ss_family == AF_INET) {
-		addr.port = ntohs(in4->sin_port);
-		memcpy(addr.ip, mapped, sizeof(mapped));
-		memcpy(addr.ip + sizeof(mapped), &in4->sin_addr, 4);
-	} else {
-		addr.port = ntohs(in6->sin6_port);
-		memcpy(addr.ip, &in6->sin6_addr, sizeof(addr.ip));
-	}
-	return addr;
+void jsl_http_release(struct jsl_http *h)
+{
+	h->holds = false;
+	jsl_list_foreach (it, &h->conns)
+		if (conn_of(it)->phase == JSL_HTTP__HELD)
+			jsl_http__conn_wake(conn_of(it));
 }
 
-static void on_accept(struct evconnlistener *listener, evutil_socket_t fd,
-		      struct sockaddr *addr, int len, void *arg)
+/* An idle connection counts too, because a request may be on its way. */
+static bool delays_drain(const struct jsl_http__conn *c)
 {
-	struct sockaddr_storage ss = {0};
-	struct jsl_http *h = arg;
-
-	(void)listener;
-	memcpy(&ss, addr, (size_t)len);
-	if (jsl_http__conn_new(h, fd, from_sockaddr(&ss)) < 0)
-		h->stats.accept_errors++;
-	h->shortage_logged = false;
-}
-
-/*
- * The process has no free descriptors. The listener stays readable, which would keep the
- * loop busy, so it pauses.
- */
-static void on_accept_error(struct evconnlistener *listener, void *arg)
-{
-	const struct timeval pause = {.tv_usec = ACCEPT_RETRY_MS * 1000};
-	struct jsl_http *h = arg;
-
-	if (!h->shortage_logged)
-		jsl_log_write(&h->log, JSL_LOG_WARN, "http", "accept: %s",
-			      strerror(errno));
-	h->shortage_logged = true;
-	h->stats.accept_errors++;
-	evconnlistener_disable(listener);
-	event_add(h->retry, &pause);
-}
-
-static void on_retry(evutil_socket_t fd, short what, void *arg)
-{
-	struct jsl_http *h = arg;
-
-	(void)fd;
-	(void)what;
-	if (!h->draining)
-		evconnlistener_enable(h->listener);
+	if (!c->draining)
+		return false;
+	return c->service != NULL ||
+	       (c->phase != JSL_HTTP__LINGERING && (!c->req.streams || c->req.awaited));
 }
 
 static void on_idle(evutil_socket_t fd, short what, void *arg)
@@ -110,79 +48,35 @@ static void on_idle(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
+	jsl_list_foreach (it, &h->conns)
+		if (delays_drain(conn_of(it)))
+			return;
 	h->drained = NULL;
 	if (drained != NULL)
 		drained(h->drained_arg);
 }
 
-/* This repeats, because a call that is still open may begin a stream later. */
-static void on_deadline(evutil_socket_t fd, short what, void *arg)
-{
-	struct jsl_http *h = arg;
-
-	(void)fd;
-	(void)what;
-	jsl_list_foreach_safe (it, &h->conns) {
-		struct jsl_http__conn *c =
-			jsl_container_of(it, struct jsl_http__conn, node);
-
-		if (c->req.pump.is_endless)
-			jsl_http__conn_free(c);
-	}
-}
-
 void jsl_http_drain(struct jsl_http *h, void (*fn)(void *arg), void *arg)
 {
-	const struct timeval tv = {(time_t)(h->drain_ms / 1000),
-				   (suseconds_t)(h->drain_ms % 1000 * 1000)};
-
-	event_add(h->deadline, &tv);
 	h->draining = true;
 	h->drained = fn;
 	h->drained_arg = arg;
-	evconnlistener_disable(h->listener);
 	jsl_list_foreach (it, &h->conns) {
-		struct jsl_http__conn *c =
-			jsl_container_of(it, struct jsl_http__conn, node);
+		struct jsl_http__conn *c = conn_of(it);
 
-		if (c->service != NULL)
-			jsl_http__conn_wake(c); /* to start its idle timer */
+		c->closing |= delays_drain(c);
+		c->draining = true;
+		jsl_http__conn_wake(c);
 	}
 	jsl_http__check_drain(h);
 }
 
-static int start_listening(struct jsl_http *h, char *errmsg, size_t errmsg_size)
+bool jsl_http_is_draining(const struct jsl_http_req *req)
 {
-	unsigned int flags =
-		LEV_OPT_CLOSE_ON_FREE | LEV_OPT_CLOSE_ON_EXEC | LEV_OPT_REUSEABLE;
-	char text[JSL_ADDR_STR_MAX];
-	struct sockaddr_storage ss;
-	socklen_t len = to_sockaddr(&h->addr, &ss);
-	int fd, on = 1;
-
-	if (ss.ss_family == AF_INET6)
-		flags |= LEV_OPT_BIND_IPV6ONLY;
-	h->listener = evconnlistener_new_bind(h->base, on_accept, h, flags, BACKLOG,
-					      (struct sockaddr *)&ss, (int)len);
-	if (h->listener == NULL) {
-		int r = errno != 0 ? -errno : -EINVAL;
-
-		snprintf(errmsg, errmsg_size, "cannot listen for HTTP on %s: %s%s",
-			 jsl_addr_str(&h->addr, text), jsl_strerror(r),
-			 r == -EADDRINUSE
-				 ? ", stop the other program or choose another port"
-				 : "");
-		return r;
-	}
-	evconnlistener_set_error_cb(h->listener, on_accept_error);
-	fd = evconnlistener_get_fd(h->listener);
-	/* Connections inherit this. No write waits for another one to complete it. */
-	(void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-	len = sizeof(ss);
-	if (getsockname(fd, (struct sockaddr *)&ss, &len) == 0)
-		h->addr.port = from_sockaddr(&ss).port;
-	return 0;
+	return req->conn->draining;
 }
+
+/* ---- the server ---- */
 
 static int copy(char **ret_copy, const char *text)
 {
@@ -248,7 +142,7 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 	h->log = opts->log;
 	h->addr = opts->addr;
 	set_capacities(h->ledger->capacity, opts->connections, opts->streams);
-	h->drain_ms = opts->drain_ms;
+	h->holds = opts->holds;
 	h->on_bound = opts->on_bound;
 	h->request_us = opts->request_ms * 1000;
 	h->request_tv.tv_sec = (time_t)(opts->request_ms / 1000);
@@ -269,11 +163,9 @@ static int make_events(struct jsl_http *h)
 {
 	const struct timeval *common;
 
-	h->retry = evtimer_new(h->base, on_retry, h);
 	h->idle = event_new(h->base, -1, 0, on_idle, h);
-	h->deadline = event_new(h->base, -1, EV_PERSIST, on_deadline, h);
 	common = event_base_init_common_timeout(h->base, &h->request_tv);
-	if (h->retry == NULL || h->idle == NULL || h->deadline == NULL)
+	if (h->idle == NULL)
 		return -ENOMEM;
 	/* Timers of equal length share a queue, which is cheaper. */
 	if (common != NULL)
@@ -322,7 +214,7 @@ int jsl_http_new(struct jsl_http **ret_h, const struct jsl_http_opts *opts, char
 	if (r == 0)
 		r = make_events(h);
 	if (r == 0)
-		r = start_listening(h, errmsg, errmsg_size);
+		r = jsl_http__listen(h, opts->listener, errmsg, errmsg_size);
 	if (r < 0) {
 		jsl_http_free(h);
 		return r;
@@ -336,17 +228,12 @@ void jsl_http_free(struct jsl_http *h)
 	if (h == NULL)
 		return;
 	h->draining = false;
-	if (h->listener != NULL)
-		evconnlistener_free(h->listener);
+	jsl_http_close(h);
 	jsl_list_foreach_safe (it, &h->conns)
-		jsl_http__conn_free(jsl_container_of(it, struct jsl_http__conn, node));
+		jsl_http__conn_free(conn_of(it));
 	jsl_ledger_deinit(&h->own_ledger);
-	if (h->retry != NULL)
-		event_free(h->retry);
 	if (h->idle != NULL)
 		event_free(h->idle);
-	if (h->deadline != NULL)
-		event_free(h->deadline);
 	jsl_http__tls_drop(h);
 	for (size_t i = 0; i < h->rules.n_origins; i++)
 		free(h->rules.origins[i]);

@@ -21,21 +21,8 @@ void jsl_http__on_stream(void *arg)
 	jsl_http__conn_wake(arg);
 }
 
-/* True if a drain waits for the connection. */
-static bool is_busy(const struct jsl_http__conn *c)
-{
-	if (c->service != NULL)
-		return true; /* a request may be on its way */
-	return c->phase >= JSL_HTTP__READING_BODY && c->phase <= JSL_HTTP__WRITING &&
-	       (!c->req.streams || c->req.awaited);
-}
-
 void jsl_http__check_drain(struct jsl_http *h)
 {
-	if (!h->draining || h->drained == NULL)
-		return;
-	jsl_list_foreach (it, &h->conns)
-		if (is_busy(jsl_container_of(it, struct jsl_http__conn, node)))
-			return;
-	event_active(h->idle, EV_TIMEOUT, 0);
+	if (h->draining && h->drained != NULL)
+		event_active(h->idle, EV_TIMEOUT, 0);
 }

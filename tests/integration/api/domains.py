@@ -71,7 +71,7 @@ class Hosts(unittest.TestCase):
             api.expect(403, "GET", "/", Host=host)
 
     def test_a_gateway_without_a_catalog_asks_for_a_retry(self) -> None:
-        with Cluster() as leaderless:
+        with Cluster(settings="gateway-limits { queue-wait-ms = 500 }") as leaderless:
             leaderless.gateway.settings = cluster.gateway.settings
             leaderless.configure()
             leaderless.gateway.start()
@@ -80,6 +80,9 @@ class Hosts(unittest.TestCase):
             for address, host, path, verdict in (
                     (PROXY, "shop.test", "/", (503, "no_leader")),
                     (STRANGER, "shop.test", "/cart", (503, "no_leader")),
+                    (STRANGER, "shop.test", "/", (503, "no_leader")),
+                    (STRANGER, "shop.test", "/about", (503, "no_leader")),
+                    (STRANGER, "console.test:8443", "/", (200, None)),
                     (STRANGER, "shop.test", "/healthz", (403, None)),
                     (STRANGER, "console.test:8443", "/cart", (404, None))):
                 self.assertEqual(send_from(address, client, "GET", path, Host=host).verdict,

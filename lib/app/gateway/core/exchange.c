@@ -311,7 +311,7 @@ void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32
 		return;
 	jsl_charge_set(&x->charge, jsl_http_account(x->req), JSL_RESOURCE_REQUESTS,
 		       q->request.len);
-	if (x->gateway->draining)
+	if (jsl_http_is_draining(x->req))
 		wait_s = 0;
 	if (wait_s > 0)
 		x->waiting = jsl_store_pack(&q->base);

@@ -78,6 +78,7 @@ struct jsl_gateway {
 	struct jsl_dropped_headers *dropped_headers;
 	struct jsl_catalog_observer stream_observer;
 	struct jsl_list exchanges; /* of struct jsl_exchange */
+	struct event *hold_timer;  /* NULL: the gateway no longer holds requests */
 	bool draining;
 	char *functions_domain;	      /* owned; NULL: none */
 	char *name;		      /* owned: its address as "NAME:PORT", or NULL */

@@ -37,7 +37,7 @@ struct jsl_route {
 	bool takes_file;    /* each body is a stream of up to file-mb */
 	bool takes_archive; /* likewise, but only a body with the type of a jar or zip */
 	/* See struct jsl_http_route. */
-	bool is_probe, has_hosts;
+	bool is_probe, looks_up, has_hosts;
 	jsl_http_gate_fn gate;
 };
 

@@ -174,7 +174,8 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
-	if (w->query != NULL || jsl_now_us() >= w->until_us || x->gateway->draining)
+	if (w->query != NULL || jsl_now_us() >= w->until_us ||
+	    jsl_http_is_draining(x->req))
 		respond_with_warning(x, w, NULL);
 	else
 		poll_workers(x, w);

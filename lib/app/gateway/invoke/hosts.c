@@ -83,7 +83,8 @@ static bool awaits_first_catalog(const struct jsl_gateway *g)
  * Scripts of the former function may still be in browsers, so that host gets no console.
  *
  * Without a catalog, any other host may be a custom domain or a name of the gateway. The
- * gateway keeps its own paths there, because operators need them during an outage.
+ * gateway still serves probes and authorized requests there, because operators need them
+ * during an outage.
  */
 bool jsl_hosts_is_for_functions(void *arg, struct jsl_bytes host,
 				enum jsl_http_host_hint hint)
@@ -95,7 +96,7 @@ bool jsl_hosts_is_for_functions(void *arg, struct jsl_bytes host,
 	if (is_below_domain(g, host))
 		return true;
 	if (hint == JSL_HTTP_HOST_FROM_PROXY ||
-	    (hint == JSL_HTTP_HOST_NO_ROUTE && awaits_first_catalog(g)))
+	    (hint == JSL_HTTP_HOST_UNCLEAR && awaits_first_catalog(g)))
 		return read_custom_domain(g, host, name);
 	return jsl_catalog_has_domains(catalog) && read_custom_domain(g, host, name) &&
 	       jsl_catalog_find_domain(catalog, name) != NULL;

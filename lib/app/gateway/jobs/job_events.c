@@ -130,7 +130,7 @@ void jsl_job_events_send(struct jsl_exchange *x, const Store__RpcReply *reply)
 	}
 	b = jsl_batch_begin(e);
 	add_all(&b, reply);
-	if (!jsl_batch_send(&b, x->req) || e->over || x->gateway->draining)
+	if (!jsl_batch_send(&b, x->req) || e->over || jsl_http_is_draining(x->req))
 		close_stream(x, reply);
 }
 
