@@ -432,7 +432,16 @@ enum jsl_rule {
 	JSL_RULE_W25_YIELDED,      /* a stopping instance keeps its slot */
 	JSL_RULE_W25_BURST,        /* a burst of wakes stops no instance */
 	JSL_RULE_W25_PATIENCE,     /* a call prefers a wake to a start */
-	JSL_RULE_W3_NESTED,        /* starting callers leave a core to their target */
+	JSL_RULE_W3_DEMAND,        /* a start that waits holds no core */
+	JSL_RULE_W3_SUSPEND,       /* surplus starts are suspended */
+	JSL_RULE_W3_URGENT,        /* starts with waiting calls go first */
+	JSL_RULE_W3_SHORT,         /* a short start passes long ones */
+	JSL_RULE_W3_OVERRUN,       /* a start that spins loses its core */
+	JSL_RULE_W3_RETRY,         /* a start that has failed goes last */
+	JSL_RULE_W3_OPEN,          /* an owner's open starts have a limit */
+	JSL_RULE_W8_BORROW,        /* a guess borrows from the reserve */
+	JSL_RULE_W8_OUTGROWN,      /* a borrower stays within the reserve */
+	JSL_RULE_W8_INHERIT,       /* a version inherits the last peak */
 	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */
 	JSL_RULE_W8_HELD,          /* nor does it wait for one that drains */
 	JSL_RULE_W8_GUEST,         /* its instance may start in the reserve */

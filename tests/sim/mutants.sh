@@ -501,7 +501,19 @@ W20_HOSTING|pool_streams|0|so does the loss of hosting
 W26_PREFER|router_sleep|0|a wake comes before a cold start
 W26_STAY|router_sleep|0|parts follow hibernating instances
 W26_AGREE|router_sleep|0|probes of the workers passed over
-W3_NESTED|pool_nested|0|callers leave a core to their target
+none|pool_starts|0|nothing
+W3_DEMAND|pool_starts|0|a start that waits holds no core
+W3_DEMAND|functions|200|a start that waits holds no core
+W3_SUSPEND|pool_starts|0|surplus starts are suspended
+W3_SUSPEND|functions|200|surplus starts are suspended
+W3_URGENT|pool_starts|0|starts with waiting calls go first
+W3_SHORT|pool_starts|0|a short start passes long ones
+W3_OVERRUN|pool_starts|0|a start that spins loses its core
+W3_RETRY|pool_starts|0|a start that has failed goes last
+W3_OPEN|pool_starts|0|an owner's open starts have a limit
+W8_BORROW|pool_starts|0|a guess borrows from the reserve
+W8_OUTGROWN|pool_starts|0|a borrower stays within the reserve
+W8_INHERIT|pool_starts|0|a version inherits the last peak
 W8_CALLERS|pool_nested|0|a target evicts no busy caller
 W8_HELD|pool_nested|0|nor waits for one that drains
 W8_GUEST|functions|1|it may start in the reserve

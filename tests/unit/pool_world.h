@@ -15,13 +15,14 @@
 #include "base/util.h"
 
 #define MB		  (UINT64_C(1) << 20)
-#define VERSIONS	  16
+#define VERSIONS	  24
 #define JVMS		  64
 #define CALLS		  4096
 #define END_MS		  10 /* from a STOP to the end */
 #define SAVE_MS		  1000
 #define WAKE_MS		  150
-#define THAW_MS		  5 /* a wake without an image */
+#define THAW_MS		  5   /* a wake without an image */
+#define SAMPLE_MS	  250 /* of starts */
 #define DRAIN_MS	  10000
 #define REPLACED_DRAIN_MS 30000
 #define NEVER		  UINT64_MAX
@@ -29,9 +30,10 @@
 struct version {
 	struct jsl_version_settings settings;
 	uint64_t start_ms, save_ms, used_bytes;
+	uint64_t waits_until; /* before this time its starts wait, and make no progress */
 	bool fails, unable, exits, deleted, has_child, fails_to_wake;
 	uint64_t code_at;
-	unsigned starts, fetches, hibernations, stops[JSL_POOL_STOP_END];
+	unsigned starts, fetches, suspensions, hibernations, stops[JSL_POOL_STOP_END];
 	uint64_t started_at;	       /* the last start */
 	struct jsl_pool_report report; /* the last one of its candidate */
 };
@@ -41,6 +43,10 @@ struct jvm {
 	uint64_t number, revision;
 	uint64_t ready_at, asleep_at, awake_at, end_at;
 	uint64_t max_image_bytes;
+	uint64_t computes_at; /* its start has computed since then, apart from suspensions
+			       */
+	uint64_t suspended_at; /* or 0 */
+	uint64_t sample_at;
 	bool is_asleep, has_image;
 	unsigned calls;
 };
@@ -104,6 +110,8 @@ static void begin_with(struct jsl_pool_opts opts)
 		w.versions[n] = (struct version){.settings = {.number = n,
 							      .revision = 1,
 							      .owner = n,
+							      .placement = n,
+							      .start_ms = 60000,
 							      .concurrency = 1,
 							      .max_here = 8,
 							      .max_streams = 100,
@@ -124,6 +132,8 @@ static struct version *version_of(uint64_t number)
 static void start_jvm(const struct jsl_pool_action *a)
 {
 	struct version *v = version_of(a->number);
+	uint64_t computes_at = jsl_max(w.now, v->waits_until);
+	uint64_t done_at = computes_at + v->start_ms;
 	struct jvm *j = w.jvms;
 
 	while (j->instance != NULL)
@@ -131,13 +141,32 @@ static void start_jvm(const struct jsl_pool_action *a)
 	*j = (struct jvm){.instance = a->instance,
 			  .number = v->settings.number,
 			  .revision = v->settings.revision,
-			  .ready_at = v->fails ? NEVER : w.now + v->start_ms,
+			  .ready_at = v->fails ? NEVER : done_at,
+			  .computes_at = computes_at,
+			  .sample_at = w.now + SAMPLE_MS,
 			  .asleep_at = NEVER,
 			  .awake_at = NEVER,
-			  .end_at = v->fails || v->exits ? w.now + v->start_ms : NEVER};
+			  .end_at = v->fails || v->exits ? done_at : NEVER};
 	jsl_pool_set_arg(a->instance, j);
 	v->starts++;
 	v->started_at = w.now;
+}
+
+static void suspend_jvm(struct jvm *j)
+{
+	j->suspended_at = w.now;
+	w.versions[j->number].suspensions++;
+}
+
+static void resume_jvm(struct jvm *j)
+{
+	uint64_t ms = w.now - jsl_min(w.now, jsl_max(j->suspended_at, j->computes_at));
+
+	j->suspended_at = 0;
+	j->sample_at = w.now + SAMPLE_MS;
+	j->computes_at += ms;
+	j->ready_at += j->ready_at != NEVER ? ms : 0;
+	j->end_at += j->end_at != NEVER ? ms : 0;
 }
 
 static void run_call(const struct jsl_pool_action *a)
@@ -200,6 +229,8 @@ static void carry_out(const struct jsl_pool_action *a)
 	case JSL_POOL_REPORT: v->report = jsl_pool_report(w.pool, a->number); break;
 	case JSL_POOL_HIBERNATE: hibernate_jvm(a); break;
 	case JSL_POOL_WAKE: wake_jvm(jsl_pool_arg(a->instance)); break;
+	case JSL_POOL_SUSPEND: suspend_jvm(jsl_pool_arg(a->instance)); break;
+	case JSL_POOL_RESUME: resume_jvm(jsl_pool_arg(a->instance)); break;
 	case JSL_POOL_FORGET:
 		if (!jsl_pool_is_candidate(a->number))
 			v->code_at = NEVER;
@@ -220,6 +251,7 @@ static void carry_out(const struct jsl_pool_action *a)
 		demand(a->discard == (j->has_image && j->awake_at == NEVER),
 		       "W25: a stop wakes without memory, or skips the shutdown hooks");
 		j->end_at = w.now + END_MS;
+		j->suspended_at = 0;
 		v->stops[a->stop]++;
 		break;
 	}
@@ -308,15 +340,24 @@ static void fall_asleep(struct jvm *j)
 	act();
 }
 
+static void step_start(struct jvm *j)
+{
+	jsl_pool_sample_start(w.pool, now_us(), j->instance,
+			      (w.now - jsl_min(w.now, j->computes_at)) * 1000);
+	j->sample_at = w.now + SAMPLE_MS;
+	if (j->ready_at <= w.now) {
+		j->ready_at = j->sample_at = NEVER;
+		jsl_pool_ready(w.pool, now_us(), j->instance);
+	}
+	measure();
+	act();
+}
+
 /* The calls of a JVM that ends have not started. */
 static void step_jvm(struct jvm *j)
 {
-	if (j->ready_at <= w.now) {
-		j->ready_at = NEVER;
-		jsl_pool_ready(w.pool, now_us(), j->instance);
-		measure();
-		act();
-	}
+	if (jsl_min(j->ready_at, j->sample_at) <= w.now)
+		step_start(j);
 	if (j->asleep_at <= w.now)
 		fall_asleep(j);
 	if (j->awake_at <= w.now) {
@@ -354,7 +395,7 @@ static void step(void)
 			send_code(v);
 	}
 	for (struct jvm *j = w.jvms; j < w.jvms + JVMS; j++) {
-		if (j->instance != NULL)
+		if (j->instance != NULL && j->suspended_at == 0)
 			step_jvm(j);
 	}
 	for (struct call *c = w.calls; c < w.calls + w.n_calls; c++) {
@@ -377,8 +418,9 @@ static uint64_t next_event(void)
 	for (size_t n = 1; n < VERSIONS && w.has_leader; n++)
 		at = jsl_min(at, w.versions[n].code_at);
 	for (const struct jvm *j = w.jvms; j < w.jvms + JVMS; j++) {
-		if (j->instance == NULL)
+		if (j->instance == NULL || j->suspended_at != 0)
 			continue;
+		at = jsl_min(at, j->sample_at);
 		at = jsl_min(at, jsl_min(j->ready_at, j->end_at));
 		at = jsl_min(at, jsl_min(j->asleep_at, j->awake_at));
 	}
@@ -412,7 +454,7 @@ static int finish(const struct call *c)
 }
 
 /* Of all versions if @number is 0. */
-static uint32_t instances(uint64_t number)
+static inline uint32_t instances(uint64_t number)
 {
 	struct jsl_pool_stats s = jsl_pool_stats(w.pool, number);
 
@@ -431,6 +473,15 @@ static inline void begin_with_memory(uint64_t mb)
 	struct jsl_pool_opts opts = usual_opts();
 
 	opts.memory_bytes = opts.reserve_bytes = mb * MB;
+	begin_with(opts);
+}
+
+/* No start can borrow, so each one needs its whole reservation, as for a known peak. */
+static inline void begin_without_reserve(uint64_t mb)
+{
+	struct jsl_pool_opts opts = usual_opts();
+
+	opts.memory_bytes = mb * MB;
 	begin_with(opts);
 }
 

@@ -137,65 +137,6 @@ START_TEST(calls_go_to_the_oldest_instance_and_the_others_end)
 }
 END_TEST
 
-START_TEST(owners_take_turns_on_the_cores)
-{
-	struct call *c;
-	uint64_t at;
-
-	begin();
-	for (uint64_t n = 1; n <= 10; n++) {
-		SETTINGS(n).owner = 1 + (n > 8);
-		call(n, 1);
-		pass(1);
-	}
-	ck_assert_uint_eq(jsl_pool_stats(w.pool, 0).starting, 2);
-	pass(700);
-	ck_assert_uint_gt(w.versions[9].starts + w.versions[10].starts, 0);
-	ck_assert_uint_lt(instances(0), 8);
-	at = w.now;
-	c = call(11, 1);
-	ck_assert_int_eq(finish(c), ANSWERED);
-	ck_assert_uint_lt(w.now - at, 650);
-}
-END_TEST
-
-START_TEST(a_busy_owner_does_not_keep_its_turn)
-{
-	struct jsl_pool_opts opts = usual_opts();
-
-	opts.cores = 1;
-	begin_with(opts);
-	call(1, 1);
-	pass(1);
-	SETTINGS(2).owner = 1;
-	call(2, 1);
-	for (uint64_t n = 3; n <= 10; n++) {
-		SETTINGS(n).owner = 3;
-		call(n, 1);
-	}
-	pass(1000);
-	ck_assert_int_eq(w.calls[1].outcome, ANSWERED);
-}
-END_TEST
-
-START_TEST(starts_that_hang_delay_others_by_seconds_only)
-{
-	uint64_t at;
-
-	begin();
-	for (uint64_t n = 1; n <= 4; n++) {
-		SETTINGS(n).owner = 1;
-		w.versions[n].start_ms = 60000;
-		call(n, 1);
-	}
-	pass(10);
-	at = w.now;
-	warm(5);
-	ck_assert_uint_lt(w.now - at, 5500);
-	ck_assert_uint_eq(jsl_pool_stats(w.pool, 0).starting, 2);
-}
-END_TEST
-
 START_TEST(failed_starts_have_growing_pauses)
 {
 	static const uint64_t pauses[] = {1, 2, 4, 8, 16, 32, 60, 60};
@@ -308,11 +249,11 @@ END_TEST
 START_TEST(a_surplus_that_gets_calls_stays_for_the_time_of_a_start)
 {
 	begin();
-	SETTINGS(1).start_ms = 20000;
+	SETTINGS(1).start_ms = 7000;
 	load(1, 2, 1000, 3000);
 	SETTINGS(1).max_here = 1;
 	describe(1);
-	load(1, 2, 1000, 29000);
+	load(1, 2, 1000, 30000);
 	ck_assert_uint_eq(instances(1), 2);
 	load(1, 2, 1000, 4000);
 	ck_assert_uint_eq(instances(1), 1);
@@ -455,7 +396,7 @@ END_TEST
 /* Owner 1 is within its share, and holds memory that version 2 lacks. */
 static void begin_crowded(void)
 {
-	begin_with_memory(250);
+	begin_without_reserve(250);
 	SETTINGS(2).memory_bytes = 200 * MB;
 	warm(1);
 }
@@ -491,7 +432,7 @@ END_TEST
 
 START_TEST(the_longest_idle_goes_first_and_a_minimum_stays)
 {
-	begin_with_memory(300);
+	begin_without_reserve(300);
 	SETTINGS(1).min_here = 1;
 	for (uint64_t n = 1; n <= 3; n++)
 		warm(n);
@@ -755,7 +696,7 @@ END_TEST
 
 START_TEST(a_probe_is_refused_when_no_start_is_possible)
 {
-	begin_with_memory(150);
+	begin_without_reserve(150);
 	w.versions[1].fails = true;
 	probe(1, 1);
 	pass(400);
@@ -818,8 +759,6 @@ SUITE_MAIN("pool", a_probe_starts_the_wanted_instances_once,
 	   full_cores_get_an_instance_for_calls_that_wait_for_io,
 	   a_version_is_blocked_while_idle_calls_hold_all_slots,
 	   calls_go_to_the_oldest_instance_and_the_others_end,
-	   owners_take_turns_on_the_cores, a_busy_owner_does_not_keep_its_turn,
-	   starts_that_hang_delay_others_by_seconds_only,
 	   failed_starts_have_growing_pauses, a_failure_of_the_worker_is_a_refusal,
 	   a_failed_second_start_fails_no_call,
 	   an_exit_before_the_first_call_is_a_failed_start,

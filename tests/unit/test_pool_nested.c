@@ -66,7 +66,7 @@ END_TEST
 
 START_TEST(a_target_evicts_an_idle_instance_as_usual)
 {
-	begin_with_memory(200);
+	begin_without_reserve(200);
 	share_owner(0);
 	warm(3);
 	hold(1, 0);
@@ -127,26 +127,10 @@ START_TEST(callers_that_start_leave_a_core_to_their_target)
 {
 	begin();
 	share_owner(0);
-	w.versions[1].start_ms = w.versions[2].start_ms = DAY_MS;
+	w.versions[1].waits_until = w.versions[2].waits_until = DAY_MS;
 	hold(1, 0);
 	hold(2, 0);
-	ck_assert_int_eq(hold(3, 0)->outcome, WAITS);
-	ck_assert_int_eq(hold(4, NESTED)->outcome, RUNS);
-}
-END_TEST
-
-START_TEST(nested_starts_have_a_limit)
-{
-	for (int have_services = 0; have_services <= 1; have_services++) {
-		begin();
-		share_owner(0);
-		for (uint64_t n = 1; n < VERSIONS; n++) {
-			SETTINGS(n).needs = have_services ? JSL_FEATURE_SERVICES : 0;
-			w.versions[n].start_ms = DAY_MS;
-			hold(n, NESTED);
-		}
-		ck_assert_uint_eq(STATS(0).starting, have_services ? 10 : 2);
-	}
+	ck_assert_int_eq(hold(3, NESTED)->outcome, RUNS);
 }
 END_TEST
 
@@ -157,4 +141,4 @@ SUITE_MAIN("pool_nested", a_target_starts_beside_its_busy_caller,
 	   a_guest_that_outgrows_the_reserve_is_evicted,
 	   a_chain_of_calls_ends_at_the_limit_of_its_key,
 	   guests_leave_half_of_the_reserve,
-	   callers_that_start_leave_a_core_to_their_target, nested_starts_have_a_limit)
+	   callers_that_start_leave_a_core_to_their_target)

@@ -18,7 +18,8 @@ static struct jsl_pool_opts opts_with(uint64_t memory_mb, uint64_t disk_mb)
 {
 	struct jsl_pool_opts opts = usual_opts();
 
-	opts.memory_bytes = opts.reserve_bytes = memory_mb * MB;
+	opts.memory_bytes = memory_mb * MB;
+	opts.reserve_bytes = 100 * MB; /* for one guest, but too little for a borrower */
 	opts.hibernation_bytes = disk_mb * MB;
 	opts.max_sleeping = 100;
 	opts.max_sleep_us = DAY_MS * UINT64_C(1000);

@@ -232,7 +232,7 @@ END_TEST
 
 START_TEST(an_idle_instance_is_evicted_before_one_with_streams)
 {
-	begin_with_memory(200);
+	begin_without_reserve(200);
 	open_socket(1);
 	warm(2);
 	pass(60000);

@@ -24,8 +24,8 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool/dispatch/queue.c \
 	%D%/pool/dispatch/slots.c \
 	%D%/pool/dispatch/streams.c \
+	%D%/pool/eviction/borrowers.c \
 	%D%/pool/eviction/eviction.h \
-	%D%/pool/eviction/guests.c \
 	%D%/pool/eviction/headroom.c \
 	%D%/pool/eviction/hibernate.c \
 	%D%/pool/eviction/idle.c \
@@ -36,7 +36,9 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool/release/catalog.c \
 	%D%/pool/release/release.h \
 	%D%/pool/release/successors.c \
+	%D%/pool/start/capacity.c \
 	%D%/pool/start/demand.c \
+	%D%/pool/start/priority.c \
 	%D%/pool/start/scheduler.c \
 	%D%/pool/start/start.h \
 	%D%/pool/state/instances.c \

@@ -3,6 +3,7 @@ c_tests += %D%/test_sim_functions
 %C%_test_sim_functions_LDADD = lib/app/functions/libjsl-functions.la $(LDADD)
 %C%_test_sim_functions_SOURCES = \
 	%D%/cluster.c \
+	%D%/cores.c \
 	%D%/drain.c \
 	%D%/faults.c \
 	%D%/gateway.c \

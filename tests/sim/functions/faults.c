@@ -212,6 +212,7 @@ static struct function draw_wild(struct world *w)
 	f.settings.min_instances =
 		chance(w, 25) ? (uint32_t)between(w, 1, f.settings.max_instances) : 0;
 	f.start_us = PICK(w, 200 * MS, 800 * MS, 2 * SECONDS, 20 * SECONDS);
+	f.outage_us = PICK(w, 0, 0, 0, 10 * SECONDS);
 	f.run_us = PICK(w, 500, 20 * MS, 300 * MS, WALL_US);
 	f.gap_us = PICK(w, 30 * MS, 200 * MS, 2 * SECONDS);
 	f.wait_ms = (uint32_t)PICK(w, 200, 3000, 30000);

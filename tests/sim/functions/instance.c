@@ -71,12 +71,9 @@ void instance_end(struct world *w, struct instance *i, bool unable)
 	jsl_list_remove(&i->link);
 }
 
-static void on_started(struct world *w, struct node *n, void *arg)
+void instance_started(struct world *w, struct node *n, struct instance *i)
 {
-	struct instance *i = arg;
-
-	if (i->stopping)
-		return;
+	jsl_pool_sample_start(n->pool, w->now_us, i->pooled, i->runnable_us);
 	if (n->broken || function_of(i)->handler == FAILS ||
 	    (i->candidate != NULL && i->candidate->broken)) {
 		if (i->candidate == NULL)
@@ -101,6 +98,7 @@ void instance_start(struct world *w, struct node *n, const struct jsl_pool_actio
 			       .version = v,
 			       .candidate = r,
 			       .replaces = r != NULL || has_flawed_instance(n, v),
+			       .may_borrow = !n->has_peak[v->number],
 			       .pooled = a->instance,
 			       .revision = r != NULL ? v == r->replaces
 						     : n->revisions[v->number],
@@ -109,13 +107,14 @@ void instance_start(struct world *w, struct node *n, const struct jsl_pool_actio
 			       .measured_bytes = BASE_BYTES};
 	jsl_list_init(&i->running);
 	jsl_list_init(&i->ahead);
+	cores_update(w, n);
 	jsl_list_push_back(&n->instances, &i->link);
 	jsl_pool_set_arg(a->instance, i);
 	i->version->instances++;
 	i->version->starts++;
 	rules_start(w, i);
-	after(w, between(w, function_of(i)->start_us / 2, function_of(i)->start_us), n,
-	      on_started, i);
+	i->needed_cpu_us =
+		between(w, function_of(i)->start_us / 2, function_of(i)->start_us);
 }
 
 static void on_stopped(struct world *w, struct node *n, void *i)

@@ -11,11 +11,14 @@
 
 /* The router's ticks, and the resending after a cut. */
 #define MARGIN_US SECONDS
-/* After this time a start no longer counts against another key's only start (W3). */
-#define SLOW_START_US (5 * SECONDS)
+/* After this much work, a start no longer passes for a short one (W3). */
+#define SHORT_START_US (3 * SECONDS)
 /* Without faults, a modest call waits at most for the other keys' starts and an eviction.
  */
-#define MODEST_US ((KEYS - 1) * SLOW_START_US + WALL_US + 2 * SECONDS)
+#define MODEST_US ((KEYS - 1) * SHORT_START_US + WALL_US + 2 * SECONDS)
+
+/* The pool needs up to two samples to notice that a start waits. */
+#define NOTICED_US (500 * MS)
 
 /* A gateway avoids a worker for at most this time after a fault or a refusal. */
 #define AVOIDED_US (10 * SECONDS)
@@ -228,55 +231,33 @@ static bool may_be_extra(const struct world *w, const struct instance *i)
 	       w->now_us - i->relieved_us <= LAG_US + last_call_us + MARGIN_US;
 }
 
-/* A start beside a flawed instance may be a successor, or a further instance. */
-static bool is_same_kind(const struct instance *a, const struct instance *b)
-{
-	return (a->candidate != NULL && b->candidate != NULL) ||
-	       (!a->replaces && !b->replaces);
-}
-
-static void check_starts_at_once(struct world *w, const struct instance *started)
-{
-	unsigned all = 0, fresh = 0, own = 0, callers = 0;
-
-	jsl_list_foreach (it, &started->worker->instances) {
-		const struct instance *i = instance_of(it);
-
-		if (i->ready || i->stopping)
-			continue;
-		all++;
-		callers += i != started && i->version->function->service != NULL;
-		fresh += w->now_us - i->started_us < SLOW_START_US;
-		own += i->version->function->key == started->version->function->key &&
-		       (i == started || is_same_kind(i, started));
-	}
-	if (started->version->function->is_service)
-		all -= callers;
-	expect(w, all <= w->pool_opts.cores || (own == 1 && fresh <= w->pool_opts.cores),
-	       "W3: more starts at once than cores");
-}
-
 static void check_limits(struct world *w, const struct instance *started)
 {
 	unsigned key = started->version->function->key;
 	uint64_t most_bytes = w->pool_opts.memory_bytes, most = w->key_instances[key];
 	bool is_extra = started->replaces || started->version->function->is_service;
-	uint64_t bytes = 0, of_key = 0;
+	uint64_t bytes = 0, of_key = 0, candidates = 0;
 
 	jsl_list_foreach (it, &started->worker->instances) {
 		const struct instance *i = instance_of(it);
 
 		if (!is_extra && may_be_extra(w, i))
 			continue;
-		bytes += i->measured_bytes;
+		if (is_extra || started->may_borrow || !i->may_borrow)
+			bytes += i->measured_bytes;
 		of_key += i->version->function->key == key && !instance_is_sleeper(i);
+		candidates += i->version->function->key == key && i->candidate != NULL;
 	}
-	if (is_extra) {
+	if (is_extra || started->may_borrow)
 		most_bytes += w->pool_opts.reserve_bytes;
+	if (is_extra)
 		most = 2 * most + 1;
-	}
 	expect(w, bytes <= most_bytes, "W8: a start exceeds the memory");
-	expect(w, w->key_instances[key] == 0 || of_key <= most,
+	/* Candidates do not keep a key from filling its own quota. */
+	expect(w,
+	       w->key_instances[key] == 0 || of_key <= most ||
+		       (started->candidate == NULL &&
+			of_key - candidates <= w->key_instances[key]),
 	       "W8: a key has too many instances");
 }
 
@@ -328,7 +309,6 @@ void rules_start(struct world *w, const struct instance *started)
 {
 	const struct version *v = started->version;
 
-	check_starts_at_once(w, started);
 	check_limits(w, started);
 	if (started->candidate != NULL)
 		return;
@@ -403,6 +383,44 @@ static void watch_sleepers(struct world *w, const struct node *n)
 		       "W25: a key has too many sleepers");
 }
 
+static bool is_roomy(const struct world *w, const struct function *f)
+{
+	return w->pool_opts.memory_bytes >= 4096 * MB && w->key_instances[f->key] == 0;
+}
+
+/* True if calls wait at @n for a first start that lacks nothing but a core. */
+static bool needs_start(const struct world *w, const struct node *n)
+{
+	/* For jsl_pool_stats(), the number 0 means all versions. */
+	for (const struct version *v = w->versions + 1; v < w->versions + w->n_versions;
+	     v++)
+		if (v->instances == 0 && is_roomy(w, v->function) && w->leader != NULL &&
+		    jsl_pool_stats(n->pool, v->number).waiting > 0)
+			return true;
+	return false;
+}
+
+static void watch_cores(struct world *w, struct node *n)
+{
+	unsigned computing = 0, holding = 0, suspended = 0, cores = w->pool_opts.cores;
+
+	jsl_list_foreach (it, &n->instances) {
+		const struct instance *i = instance_of(it);
+
+		computing += start_computes(w, i);
+		holding += !i->ready && !i->stopping && !i->is_suspended &&
+			   w->now_us - i->computed_us <= NOTICED_US;
+		suspended += i->is_suspended && !i->ready && !i->stopping;
+	}
+	if (n->stopped || (computing <= cores &&
+			   (holding >= cores || (suspended == 0 && !needs_start(w, n)))))
+		n->balanced_us = w->now_us;
+
+	expect(w, w->now_us - n->balanced_us <= MARGIN_US, "W3: %s",
+	       computing > cores ? "more starts compute than there are cores"
+				 : "a start waits beside a free core");
+}
+
 static void watch_worker(struct world *w, struct node *n)
 {
 	const char *broken = jsl_pool_check(n->pool);
@@ -410,6 +428,7 @@ static void watch_worker(struct world *w, struct node *n)
 
 	expect(w, broken == NULL, "pool: %s", broken != NULL ? broken : "");
 	watch_sleepers(w, n);
+	watch_cores(w, n);
 	jsl_list_foreach (it, &n->instances) {
 		const struct instance *i = instance_of(it);
 
@@ -469,13 +488,12 @@ static void check_at_rest(struct world *w, const struct version *v)
 {
 	const struct function *f = v->function;
 	bool listed = v->created != 0 && v->replaced == 0 && v->deleted == 0;
-	bool roomy =
-		w->pool_opts.memory_bytes >= 4096 * MB && w->key_instances[f->key] == 0;
+
 	unsigned minimum = listed ? f->settings.min_instances : 0;
 
 	expect(w, v->instances <= minimum, "W2: version %" PRIu64 " keeps idle instances",
 	       v->number);
-	if (roomy && f->handler != FAILS)
+	if (is_roomy(w, f) && f->handler != FAILS)
 		expect(w, v->instances == minimum,
 		       "W2: version %" PRIu64 " lacks its minimum", v->number);
 }

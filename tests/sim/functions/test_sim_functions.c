@@ -17,7 +17,7 @@
 
 struct totals {
 	uint64_t events, faults, starts, adoptions, repeats, streams, cuts, hash;
-	uint64_t hibernations, wakes;
+	uint64_t hibernations, wakes, suspensions;
 	uint64_t ends[JSL_ANSWER_LOST + 1];
 };
 
@@ -31,6 +31,7 @@ static void sum_up(struct totals *t, const struct world *w)
 	t->cuts += w->cuts;
 	t->hibernations += w->hibernations;
 	t->wakes += w->wakes;
+	t->suspensions += w->suspensions;
 	t->hash = t->hash * 31 + w->hash;
 	for (unsigned i = 0; i < w->n_versions; i++)
 		t->starts += w->versions[i].starts;
@@ -93,6 +94,7 @@ static bool run_seeds(uint64_t n)
 	printf("%" PRIu64 " streams; %" PRIu64 " instances had to close theirs\n",
 	       t.streams, t.cuts);
 	printf("%" PRIu64 " hibernations, %" PRIu64 " wakes\n", t.hibernations, t.wakes);
+	printf("%" PRIu64 " starts suspended\n", t.suspensions);
 	printf("hash %016" PRIx64 "\n", t.hash);
 	return true;
 }

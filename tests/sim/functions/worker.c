@@ -47,7 +47,12 @@ static void on_sample(struct world *w, struct node *n, void *arg)
 		if (i->version->function->handler == SPINS)
 			spinning += i->n_running;
 		if (!i->ready)
-			continue;
+			jsl_pool_sample_start(n->pool, w->now_us, i->pooled,
+					      i->runnable_us);
+		if (i->ready && i->candidate == NULL && i->phase == AWAKE)
+			n->has_peak[i->version->number] = true;
+		if (instance_serves(i))
+			i->may_borrow = false;
 		if (i->phase == AWAKE)
 			i->measured_bytes = i->bytes;
 		jsl_pool_measured(n->pool, w->now_us, i->pooled, instance_memory(i));
@@ -62,7 +67,10 @@ void worker_start(struct world *w, struct node *n)
 	assert(n->pool != NULL);
 	jsl_list_init(&n->instances);
 	memset(n->failed_us, 0, sizeof(n->failed_us));
+	memset(n->has_peak, 0, sizeof(n->has_peak));
 	n->over_us = 0;
+	n->compute_us = NEVER;
+	n->balanced_us = w->now_us;
 	after(w, 0, n, on_sample, NULL);
 }
 
@@ -104,6 +112,8 @@ struct jsl_version_settings worker_settings(const struct world *w, const struct 
 		.owner = f->key,
 		.owner_instances = w->key_instances[f->key],
 		.owner_sleeping = w->key_sleeping[f->key],
+		.placement = v->placement,
+		.start_ms = 60000,
 		.hibernate = f->settings.hibernate,
 		.concurrency = f->settings.concurrency,
 		.max_streams = f->settings.max_streams,
@@ -285,6 +295,11 @@ void worker_act(struct world *w, struct node *n)
 			      &w->versions[a.number]);
 			break;
 		case JSL_POOL_START: instance_start(w, n, &a); break;
+		case JSL_POOL_SUSPEND:
+		case JSL_POOL_RESUME:
+			start_set_suspended(w, jsl_pool_arg(a.instance),
+					    a.kind == JSL_POOL_SUSPEND);
+			break;
 		case JSL_POOL_CUT: streams_cut(w, jsl_pool_arg(a.instance)); break;
 		case JSL_POOL_STOP: instance_stop(w, n, &a); break;
 		case JSL_POOL_REPORT:
@@ -296,8 +311,10 @@ void worker_act(struct world *w, struct node *n)
 			break;
 		case JSL_POOL_WAKE: instance_wake(w, jsl_pool_arg(a.instance)); break;
 		case JSL_POOL_FORGET:
-			if (!jsl_pool_is_candidate(a.number))
-				n->failed_us[a.number] = 0;
+			if (jsl_pool_is_candidate(a.number))
+				break;
+			n->failed_us[a.number] = 0;
+			n->has_peak[a.number] = false;
 			break;
 		}
 	}

@@ -55,7 +55,10 @@ struct function {
 	struct jsl_version_settings settings; /* without a number */
 	unsigned key;
 	enum handler handler;
-	uint64_t start_us, run_us;
+	uint64_t start_us;  /* the most CPU time that a start needs */
+	uint64_t outage_us; /* halfway, a start waits until the next multiple of this time
+			     */
+	uint64_t run_us;
 	uint32_t wait_ms;
 	uint64_t stream_us; /* the longest stream; 0: all calls are buffered */
 	struct function
@@ -160,6 +163,12 @@ struct instance {
 	uint64_t called_us;
 	uint64_t retired_us; /* since when it is seen to take no calls, or 0 */
 
+	/* Its start. */
+	uint64_t cpu_us, needed_cpu_us, runnable_us, waits_until_us;
+	uint64_t computed_us; /* when it last had a core */
+	bool is_suspended;
+	bool may_borrow; /* its version had no known peak, and it has none itself yet */
+
 	enum phase phase;
 	bool is_dropped;      /* its pages are only in its image */
 	uint64_t image_bytes; /* on the disk, or allowed */
@@ -212,7 +221,11 @@ struct node {
 	bool draining, leaving, left;
 	uint64_t revisions[VERSIONS_MAX]; /* of the code that it has */
 	uint64_t failed_us[VERSIONS_MAX]; /* when a start last failed */
+	bool has_peak[VERSIONS_MAX];	  /* a ready instance has been measured */
 	uint64_t over_us;		  /* since when it uses too much memory; or 0 */
+	uint64_t computed_us; /* the time up to which its starts have got the cores */
+	uint64_t compute_us;  /* when they are next looked at */
+	uint64_t balanced_us; /* when the cores were last neither overbooked nor wasted */
 };
 
 struct world {
@@ -241,7 +254,7 @@ struct world {
 
 	bool calling, striking; /* clients call, and faults begin */
 	uint64_t struck_us; /* when a fault or a change last ended; 0: there was none */
-	unsigned n_faults, repeats, streams, cuts, hibernations, wakes;
+	unsigned n_faults, repeats, streams, cuts, hibernations, wakes, suspensions;
 };
 
 #define each_node(n, w)                   \
@@ -375,6 +388,8 @@ bool instance_is_flawed(const struct instance *i);
 /** Its health check fails for @us. */
 void instance_sicken(struct world *w, struct instance *i, uint64_t us);
 void instance_start(struct world *w, struct node *n, const struct jsl_pool_action *a);
+/** The start of @i has had all of its CPU time. */
+void instance_started(struct world *w, struct node *n, struct instance *i);
 void instance_run(struct world *w, struct instance *i, struct request *q);
 void instance_stop(struct world *w, struct node *n, const struct jsl_pool_action *a);
 void instance_end(struct world *w, struct instance *i, bool unable);
@@ -384,6 +399,13 @@ void instance_resume(struct world *w, struct request *q);
 void instance_finish(struct world *w, struct request *q);
 /** Begin a call that was sent ahead, if there is one and it has a place. */
 void instance_run_next(struct world *w, struct instance *i);
+
+/* cores.c */
+/** True if the start of @i could use a core now. */
+bool start_computes(const struct world *w, const struct instance *i);
+/** Give the starts of @n the CPU time up to now. Call this before one changes. */
+void cores_update(struct world *w, struct node *n);
+void start_set_suspended(struct world *w, struct instance *i, bool suspended);
 
 /* sleep.c */
 bool instance_is_sleeper(const struct instance *i);

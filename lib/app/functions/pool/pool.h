@@ -138,7 +138,9 @@ enum jsl_pool_action_kind {
 	JSL_POOL_REPORT, /* send jsl_pool_report() of this candidate to the leader */
 	/* .instance is idle or frozen; then jsl_pool_asleep(), unless a WAKE comes */
 	JSL_POOL_HIBERNATE,
-	JSL_POOL_WAKE, /* at any time after a HIBERNATE; then jsl_pool_awake() */
+	JSL_POOL_WAKE,	  /* at any time after a HIBERNATE; then jsl_pool_awake() */
+	JSL_POOL_SUSPEND, /* stop the threads and the clock of the start of .instance */
+	JSL_POOL_RESUME,  /* continue that start */
 };
 
 struct jsl_pool_action {
@@ -350,8 +352,14 @@ void jsl_pool_set_healthy(struct jsl_pool *p, struct jsl_pool_instance *i, bool 
 void jsl_pool_degraded(struct jsl_pool *p, struct jsl_pool_instance *i);
 /** @i has used @cpu_us of CPU time since its start (W3). */
 void jsl_pool_sample_cpu(uint64_t now_us, struct jsl_pool_instance *i, uint64_t cpu_us);
+/**
+ * A thread of the starting instance @i has been runnable for @runnable_us in all (W3).
+ * Report this several times a second, and just before jsl_pool_ready().
+ */
+void jsl_pool_sample_start(struct jsl_pool *p, uint64_t now_us,
+			   struct jsl_pool_instance *i, uint64_t runnable_us);
 struct jsl_pool_instance_info jsl_pool_instance_info(const struct jsl_pool_instance *i);
-/** @i uses @bytes. Its reservation holds until the first report after it is ready. */
+/** @i uses @bytes. Report this during its start too. */
 void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
 		       uint64_t bytes);
 /**

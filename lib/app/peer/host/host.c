@@ -46,6 +46,13 @@ void host__schedule(struct host *h, uint64_t at_us)
 		h->timer_us = at_us;
 }
 
+static struct jsl_instance *jvm_of(const struct jsl_pool_action *a)
+{
+	const struct host_instance *i = jsl_pool_arg(a->instance);
+
+	return i->jvm;
+}
+
 void host__act(struct host *h, uint64_t now_us)
 {
 	struct jsl_pool_action a;
@@ -55,6 +62,8 @@ void host__act(struct host *h, uint64_t now_us)
 		case JSL_POOL_RUN: host__run(h, now_us, &a); break;
 		case JSL_POOL_REJECT: host__reject(h, &a); break;
 		case JSL_POOL_START: host__start(h, now_us, &a); break;
+		case JSL_POOL_SUSPEND: jsl_instance_suspend_start(jvm_of(&a)); break;
+		case JSL_POOL_RESUME: jsl_instance_resume_start(jvm_of(&a)); break;
 		case JSL_POOL_STOP: host__stop(&a); break;
 		case JSL_POOL_CUT: host__cut(&a); break;
 		case JSL_POOL_HIBERNATE: host__hibernate(&a); break;

@@ -98,10 +98,18 @@ static void on_degraded(void *arg, const char *why)
 
 /* ---- samples ---- */
 
+static void sample_start(const struct host_instance *i, uint64_t now_us)
+{
+	jsl_pool_sample_start(i->host->pool, now_us, i->pooled,
+			      jsl_instance_runnable_us(i->jvm));
+}
+
 static void measure(const struct host_instance *i, uint64_t now_us)
 {
 	uint64_t bytes = jsl_instance_memory(i->jvm);
 
+	if (!i->ready)
+		sample_start(i, now_us);
 	jsl_pool_sample_cpu(now_us, i->pooled, jsl_instance_cpu_us(i->jvm));
 	if (bytes != 0)
 		jsl_pool_measured(i->host->pool, now_us, i->pooled,
@@ -289,6 +297,7 @@ static void on_ready(void *arg)
 	host__log_event(i, FUNCTIONS__STREAM__START, NULL, "the instance has started in ",
 			text, NULL);
 	jsl_pool_limit_streams(i->pooled, jsl_instance_max_streams(i->jvm));
+	sample_start(i, now_us);
 	jsl_pool_ready(i->host->pool, now_us, i->pooled);
 	measure(i, now_us);
 	host__act(i->host, now_us);

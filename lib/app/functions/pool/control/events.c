@@ -9,6 +9,7 @@
 
 #include "app/functions/pool/control/control.h"
 #include "app/functions/pool/release/release.h"
+#include "app/functions/pool/start/start.h"
 #include "base/rule.h"
 #include "base/util.h"
 
@@ -64,9 +65,12 @@ void jsl_pool_ready(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 {
 	if (!pool_accepts(i, POOL_ON_READY))
 		return;
+	i->version->start_us = pool_age(now_us, i);
+	i->version->start_work_us = jsl_max(i->start.work_us, 1);
+	jsl_pool__charge(now_us, i);
 	jsl_pool__transition(p, i, POOL_ON_READY);
 	i->ready_us = now_us + (must_survive(i) ? SURVIVAL_US : 0);
-	i->version->start_us = now_us - i->started_us;
+
 	jsl_pool__promote(p, now_us, i->version);
 	pool_plan_at(p, 0);
 }
@@ -104,11 +108,16 @@ void jsl_pool_measured(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
 {
 	struct jsl_pool_version *v = i->version;
 
-	if (pool_is(i, POOL_BOOTING) || is_unmeasurable(i))
+	if (is_unmeasurable(i))
+		return;
+	if (pool_is(i, POOL_BOOTING)) {
+		/* W8. It is still growing, so only a guess may be lowered. */
+		i->bytes = i->role == POOL_BORROWER ? bytes : jsl_max(i->bytes, bytes);
+		return;
+	}
+	if (i->measured && bytes == i->bytes)
 		return;
 	i->measured = true;
-	if (bytes == i->bytes)
-		return;
 	i->bytes = bytes;
 	i->peak_bytes = jsl_max(i->peak_bytes, bytes);
 	v->peak_bytes = 0;
@@ -149,6 +158,7 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 	struct jsl_pool_version *v = i->version;
 
 	assert(!pool_is_busy(i));
+	jsl_pool__charge(now_us, i);
 	if (!has_failed_to_start(i)) {
 		note_lifetime(i, now_us);
 	} else if (i->role == POOL_CANDIDATE) {
@@ -163,6 +173,7 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 	v->used_us = now_us;
 	jsl_list_remove(&i->link);
 	jsl_list_remove(&i->action);
+	jsl_list_remove(&i->closing);
 	free(i);
 	jsl_pool__recount(p, v);
 	pool_plan_at(p, 0);

@@ -25,6 +25,7 @@ void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
 		v->obstacle = 0;
 	}
 	jsl_pool__count(p);
+	jsl_pool__review_borrowers(p, now_us);
 	jsl_pool__enforce(p, now_us);
 	jsl_pool__schedule(p, now_us);
 	jsl_map_foreach (it, &p->versions) {

@@ -25,6 +25,7 @@ struct jsl_pool *jsl_pool_new(const struct jsl_pool_opts *opts)
 	jsl_list_init(&p->orders);
 	jsl_list_init(&p->upkeep);
 	jsl_list_init(&p->reports);
+	jsl_list_init(&p->closing);
 	return p;
 }
 
@@ -84,31 +85,25 @@ bool jsl_pool_awaits_end(const struct jsl_pool *p)
 
 /* ---- actions ---- */
 
-static enum jsl_pool_action_kind order_for(const struct jsl_pool_instance *i)
-{
-	if (!i->begun)
-		return JSL_POOL_START;
-	return pool_is(i, POOL_RUNNING) ? JSL_POOL_CUT
-					: jsl_pool__states[i->state].action;
-}
-
 static bool next_order(struct jsl_pool *p, struct jsl_pool_action *ret)
 {
 	struct jsl_list *it = jsl_list_pop_front(&p->orders);
 	struct jsl_pool_instance *i;
+	enum jsl_pool_action_kind kind;
 
 	if (it == NULL)
-		return false;
+		return jsl_pool__next_cut(p, ret);
 	i = jsl_container_of(it, struct jsl_pool_instance, action);
-	*ret = (struct jsl_pool_action){.kind = order_for(i),
+	kind = i->begun ? jsl_pool__states[i->state].action : JSL_POOL_START;
+	*ret = (struct jsl_pool_action){.kind = kind,
 					.number = i->version->settings.number,
 					.instance = i,
 					.stop = i->stop,
-					.cut = i->cut,
+
 					.discard = i->discard,
 					.image_bytes = i->sleep.image_bytes,
 					.early = pool_is_eviction(i->sleep.instead_of)};
-	if (!i->begun && i->state == POOL_STOPPING)
+	if (!i->begun && i->state != POOL_LAUNCHING)
 		jsl_list_push_front(&p->orders, it);
 	i->begun = true;
 	return true;

@@ -100,18 +100,22 @@ void jsl_pool_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
 	jsl_pool__enqueue(p, v, c, &v->queue);
 }
 
-/* True if @c needs a start or a wake, and the first one began within its time. */
-static bool awaits_first_start(const struct jsl_pool_version *v,
+/*
+ * True if @c needs a start or a wake, and the first one began within its time. A
+ * suspension stops the clock of that start, but not that of the call.
+ */
+static bool awaits_first_start(uint64_t now_us, const struct jsl_pool_version *v,
 			       const struct jsl_pool_call *c)
 {
-	if (v->in_state[POOL_SERVING] > 0)
+	uint64_t end_us = c->since_us + c->wait_ms * UINT64_C(1000);
+
+	if (v->in_state[POOL_SERVING] > 0 || now_us > end_us + pool_longest_start(v))
 		return false;
 	jsl_list_foreach (it, &v->instances) {
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 
 		if (pool_is(i, POOL_PENDING))
-			return pool_begin_of(i) <=
-			       c->since_us + (uint64_t)c->wait_ms * 1000;
+			return pool_begin_of(i) <= end_us;
 	}
 	return false;
 }
@@ -127,8 +131,7 @@ static enum jsl_pool_rejection reason_to_expire(uint64_t now_us,
 	uint64_t waited_us = now_us - c->since_us;
 	bool has_code = pool_has_code_for(v, c);
 
-	/* start_ms bounds the wait of the calls that a first instance will take. */
-	if (has_code && instance < starting && awaits_first_start(v, c))
+	if (has_code && instance < starting && awaits_first_start(now_us, v, c))
 		return 0;
 	if (waited_us > (uint64_t)c->wait_ms * 1000)
 		return JSL_POOL_WAITED;

@@ -68,7 +68,7 @@ static void set_drain_deadline(const struct jsl_pool *p, uint64_t now_us,
 static void cut(struct jsl_pool *p, struct jsl_pool_instance *i)
 {
 	i->is_cut = true;
-	pool_enlist(&p->orders, &i->action);
+	pool_enlist(&p->closing, &i->closing);
 	if (!i->version->gone)
 		jsl_pool__retire(p, i, JSL_POOL_STOP_REPLACED);
 }
@@ -90,4 +90,22 @@ void jsl_pool__review_streams(struct jsl_pool *p, uint64_t now_us,
 		else
 			cut(p, i);
 	}
+}
+
+bool jsl_pool__next_cut(struct jsl_pool *p, struct jsl_pool_action *ret)
+{
+	for (struct jsl_list *it; (it = jsl_list_pop_front(&p->closing)) != NULL;) {
+		struct jsl_pool_instance *i =
+			jsl_container_of(it, struct jsl_pool_instance, closing);
+
+		if (i->state == POOL_STOPPING)
+			continue;
+		*ret = (struct jsl_pool_action){.kind = JSL_POOL_CUT,
+						.number = i->version->settings.number,
+						.instance = i,
+						.stop = i->stop,
+						.cut = i->cut};
+		return true;
+	}
+	return false;
 }

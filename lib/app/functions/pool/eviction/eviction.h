@@ -24,10 +24,12 @@ enum pool_cost {
 	POOL_MINIMUM,
 };
 
-/* guests.c */
-/** True if @v may start a guest that reserves @bytes. */
-bool jsl_pool__admits_guest(const struct jsl_pool *p, const struct jsl_pool_version *v,
-			    uint64_t bytes);
+/* borrowers.c */
+/** Make measured borrowers regular, and evict one if they have outgrown the reserve. */
+void jsl_pool__review_borrowers(struct jsl_pool *p, uint64_t now_us);
+/** True if @v may start a guest or a borrower that reserves @bytes. */
+bool jsl_pool__may_borrow(const struct jsl_pool *p, const struct jsl_pool_version *v,
+			  uint64_t bytes);
 /** Make the guests of @v regular instances if they fit, and stop those that must. */
 void jsl_pool__review_guests(struct jsl_pool *p, uint64_t now_us,
 			     struct jsl_pool_version *v);
@@ -69,7 +71,7 @@ enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
 /** End a turn that has lasted too long for @v. Returns false if waiting is useless. */
 bool jsl_pool__contest(struct jsl_pool *p, uint64_t now_us,
 		       const struct jsl_pool_version *v, uint64_t bytes);
-/** Retire the youngest candidate or successor. Returns false if there is none. */
+/** Retire the youngest candidate, successor or borrower. False: there is none. */
 bool jsl_pool__reclaim(struct jsl_pool *p);
 
 /* sleepers.c */

@@ -19,7 +19,7 @@ static enum jsl_pool_stop idle_reason(const struct jsl_pool_instance *i)
 static uint64_t surplus_end(const struct jsl_pool_instance *i, uint64_t now_us)
 {
 	const struct jsl_pool_version *v = i->version;
-	uint64_t latest_us = v->lowered_us + v->settings.start_ms * UINT64_C(1000);
+	uint64_t latest_us = v->lowered_us + pool_longest_start(v);
 	uint64_t used_us = jsl_min(i->running > 0 ? now_us : i->used_us, latest_us);
 
 	return jsl_max(v->lowered_us, JSL_RULE(W9_SURPLUS) ? used_us : 0) +

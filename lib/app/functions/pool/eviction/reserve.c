@@ -20,6 +20,12 @@ static bool is_pending(const struct jsl_pool_instance *i)
 	       pool_is(i, POOL_LIVE);
 }
 
+/* True if @i will leave the reserve soon, and has no calls yet. */
+static bool is_temporary(const struct jsl_pool_instance *i)
+{
+	return is_pending(i) || (i->role == POOL_BORROWER && pool_is(i, POOL_STARTING));
+}
+
 bool jsl_pool__has_extra(const struct jsl_pool_version *v)
 {
 	jsl_list_foreach (it, &v->instances) {
@@ -27,11 +33,6 @@ bool jsl_pool__has_extra(const struct jsl_pool_version *v)
 			return true;
 	}
 	return false;
-}
-
-static bool is_launching_extra(const struct pool_owner *o)
-{
-	return o->launching[POOL_CANDIDATE] + o->launching[POOL_SUCCESSOR] > 0;
 }
 
 enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
@@ -44,7 +45,8 @@ enum jsl_pool_rejection jsl_pool__extra_obstacle(const struct jsl_pool *p,
 	if (!jsl_pool__has_extra(v)) {
 		most_instances = jsl_pool__extended_limit(o);
 		/* Starts that hang must leave room for other owners. */
-		most_bytes += p->opts.reserve_bytes / (is_launching_extra(o) ? 2 : 1);
+		most_bytes +=
+			p->opts.reserve_bytes / (o->booting_replacements > 0 ? 2 : 1);
 	}
 	if (o->usage.instances + o->extra.instances >= most_instances &&
 	    JSL_RULE(W14_KEY))
@@ -71,17 +73,19 @@ static bool contest_instance(struct jsl_pool *p, uint64_t now_us,
 
 	if (!is_own && v->obstacle == JSL_POOL_OWNER_LIMIT)
 		return false;
-	if (!is_pending(i))
+	if (!is_temporary(i))
 		return pool_is(i, POOL_LEAVING) || pool_is_saving(i) ||
 		       i->role == POOL_PREDECESSOR;
-	if (now_us < i->started_us + CONTESTED_US) {
-		pool_plan_at(p, i->started_us + CONTESTED_US);
+	if (pool_age(now_us, i) < CONTESTED_US) {
+		if (i->state != POOL_SUSPENDED)
+			pool_plan_at(p, now_us + CONTESTED_US - pool_age(now_us, i));
 		return true;
 	}
 	/* A ready candidate of the same owner may be waiting for @v. */
 	if (is_own)
 		return pool_is(i, POOL_STARTING);
-	if (p->extra.leaving == 0 && !is_launching_extra(v->owner) && JSL_RULE(W14_TURN))
+	if (p->extra.leaving == 0 && v->owner->booting_replacements == 0 &&
+	    JSL_RULE(W14_TURN))
 		preempt(p, i, JSL_POOL_WAITED);
 	return true;
 }
@@ -122,7 +126,7 @@ bool jsl_pool__reclaim(struct jsl_pool *p)
 		jsl_list_foreach (it, &pool_version_of(node)->instances) {
 			struct jsl_pool_instance *i = pool_instance_of(it);
 
-			if (is_pending(i) &&
+			if (is_temporary(i) &&
 			    (youngest == NULL || i->started_us > youngest->started_us))
 				youngest = i;
 		}

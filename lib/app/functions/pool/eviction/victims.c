@@ -265,7 +265,8 @@ static bool exceeds_memory(const struct jsl_pool *p)
 			const struct jsl_pool_instance *i = pool_instance_of(it);
 
 			resident += pool_is_frozen(i);
-			if ((i->state == POOL_SERVING && i->role == POOL_REGULAR) ||
+			if ((i->state == POOL_SERVING && i->role == POOL_REGULAR &&
+			     i->measured) ||
 			    pool_is_frozen(i))
 				bytes += i->bytes;
 		}

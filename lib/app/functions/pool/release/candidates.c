@@ -260,7 +260,7 @@ static void move_instances(struct jsl_pool *p, uint64_t now_us,
 	jsl_list_foreach (it, &from->instances) {
 		struct jsl_pool_instance *i = pool_instance_of(it);
 
-		i->version = to;
+		i->version = i->start.version = to;
 		jsl_pool__set_role(i, i->state == POOL_SERVING ? POOL_REGULAR
 							       : POOL_SUCCESSOR);
 		i->replaced = !to->settings.current;
@@ -285,7 +285,9 @@ static void adopt(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *
 		retire_outdated(p, to);
 	to->replaces = from->replaces;
 	to->start_us = from->start_us;
-	to->peak_bytes = jsl_max(to->peak_bytes, from->peak_bytes);
+	to->start_work_us = from->start_work_us;
+	if (from->peak_bytes != 0)
+		to->peak_bytes = from->peak_bytes;
 	to->failures = (struct pool_backoff){0};
 	/* The leader may have passed the part of another worker to this one. */
 	to->lowered_us = now_us;

@@ -10,10 +10,32 @@
 #include "app/functions/pool/dispatch/dispatch.h"
 #include "app/functions/pool/release/release.h"
 #include "base/rule.h"
+#include "base/util.h"
 
 /* The code and the estimates of a version stay for this time after its last use. */
 #define KEEP_US	   (600 * POOL_SECOND_US)
 #define REFETCH_US (POOL_SECOND_US / 4)
+
+/* W8. The versions of a function have the same placement. */
+static void inherit_estimates(const struct jsl_pool *p, struct jsl_pool_version *v,
+			      const struct jsl_version_settings *s)
+{
+	/* A predecessor that has leaked must not keep its repair out of the reserve. */
+	uint64_t most_bytes = jsl_max(s->memory_bytes, p->opts.reserve_bytes / 2);
+	uint64_t newest = 0;
+
+	jsl_list_foreach (it, &v->owner->versions) {
+		const struct jsl_pool_version *old =
+			jsl_container_of(it, struct jsl_pool_version, link);
+
+		if (old->settings.placement != s->placement || old->peak_bytes == 0 ||
+		    pool_is_candidate(old) || old->settings.number < newest)
+			continue;
+		newest = old->settings.number;
+		v->peak_bytes = jsl_min(old->peak_bytes, most_bytes);
+		v->start_work_us = old->start_work_us;
+	}
+}
 
 int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
 		      const struct jsl_version_settings *s)
@@ -23,6 +45,8 @@ int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
 	assert(s->concurrency > 0);
 	if (v == NULL || jsl_pool__set_owner(p, v, s) < 0)
 		return -ENOMEM;
+	if (!v->loaded && v->peak_bytes == 0 && JSL_RULE(W8_INHERIT))
+		inherit_estimates(p, v, s);
 	/* Only a new history brings a number back, and then with other code. */
 	if (v->gone) {
 		jsl_pool__retire_all(p, v, JSL_POOL_STOP_DELETED);

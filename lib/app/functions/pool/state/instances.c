@@ -25,6 +25,11 @@ bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_versio
 					.unused_us = UINT64_MAX,
 					.cut_us = UINT64_MAX,
 					.bytes = bytes};
+	i->start = v->next_start;
+	i->start.instance = i;
+	i->start.window_us = now_us;
+
+	jsl_list_init(&i->closing);
 	jsl_list_init(&i->victim);
 	jsl_list_push_back(&v->instances, &i->link);
 	jsl_list_push_back(&p->orders, &i->action);

@@ -14,7 +14,12 @@
 /* clang-format off */
 const struct pool_state_row jsl_pool__states[POOL_STATE_END] = {
 	/* state              shown as                 action on entry */
-	[POOL_LAUNCHING]   = {JSL_POOL_IS_STARTING,    JSL_POOL_START, {
+	[POOL_LAUNCHING]   = {JSL_POOL_IS_STARTING,    JSL_POOL_RESUME, {
+		[POOL_ON_SUSPEND]   = POOL_SUSPENDED,
+		[POOL_ON_READY]     = POOL_PROBATION,
+		[POOL_ON_RETIRE]    = POOL_DRAINING}},
+	[POOL_SUSPENDED]   = {JSL_POOL_IS_STARTING,    JSL_POOL_SUSPEND, {
+		[POOL_ON_RESUME]    = POOL_LAUNCHING,
 		[POOL_ON_READY]     = POOL_PROBATION,
 		[POOL_ON_RETIRE]    = POOL_DRAINING}},
 	[POOL_PROBATION]   = {JSL_POOL_IS_STARTING,    0, {
@@ -54,6 +59,8 @@ const struct pool_role_row jsl_pool__roles[POOL_ROLE_END] = {
 			      .next = BIT(POOL_REGULAR)},
 	[POOL_GUEST]       = {.states = POOL_LIVE | POOL_LEAVING,
 			      .next = BIT(POOL_REGULAR) | BIT(POOL_PREDECESSOR)},
+	[POOL_BORROWER]    = {.states = POOL_STARTING | POOL_RUNNING | POOL_LEAVING,
+			      .next = BIT(POOL_REGULAR) | BIT(POOL_PREDECESSOR)},
 };
 /* clang-format on */
 
@@ -81,6 +88,8 @@ void jsl_pool__transition(struct jsl_pool *p, struct jsl_pool_instance *i,
 	assert(pool_is(i, jsl_pool__roles[i->role].states));
 	if (jsl_pool__states[i->state].action != 0)
 		pool_enlist(&p->orders, &i->action);
+	else if (i->begun)
+		jsl_list_remove(&i->action);
 	jsl_pool__recount(p, i->version);
 }
 

@@ -17,6 +17,7 @@
 
 enum pool_state {
 	POOL_LAUNCHING = 1,
+	POOL_SUSPENDED, /* its start waits for a core (W3) */
 	POOL_PROBATION, /* it is ready, but has to survive until ready_us (W14) */
 	POOL_SERVING,
 	POOL_HIBERNATING,
@@ -30,7 +31,8 @@ enum pool_state {
 
 /** Sets of states, for pool_is() and pool_count(). */
 enum {
-	POOL_BOOTING = 1 << POOL_LAUNCHING, /* the JVM is not ready */
+	POOL_BOOTING =
+		1 << POOL_LAUNCHING | 1 << POOL_SUSPENDED, /* the JVM is not ready */
 	POOL_STARTING = POOL_BOOTING | 1 << POOL_PROBATION,
 	POOL_PENDING = POOL_STARTING | 1 << POOL_WAKING, /* it will take calls */
 	POOL_LIVE = POOL_PENDING | 1 << POOL_SERVING,
@@ -40,6 +42,8 @@ enum {
 };
 
 enum pool_event {
+	POOL_ON_SUSPEND,
+	POOL_ON_RESUME,
 	POOL_ON_READY,
 	POOL_ON_SURVIVED,
 	POOL_ON_HIBERNATE,
@@ -58,7 +62,8 @@ enum pool_role {
 	POOL_CANDIDATE,	  /* of a revision that is not committed yet */
 	POOL_SUCCESSOR,	  /* it will replace an instance whose condition is not good */
 	POOL_PREDECESSOR, /* another instance has taken over from it */
-	POOL_GUEST, /* it serves nested calls, and does not fit beside their callers */
+	POOL_GUEST,    /* it serves nested calls, and does not fit beside their callers */
+	POOL_BORROWER, /* its size is unknown; it counts against its owner's quota */
 	POOL_ROLE_END,
 };
 

@@ -7,6 +7,8 @@
  * This layer keeps the data consistent, and makes no decisions.
  */
 
+#include <jsl/instance.h>
+
 #include "app/functions/pool/state/lifecycle.h"
 #include "app/store/model/features.h"
 #include "base/map.h"
@@ -19,6 +21,44 @@
 #define POOL_TURN_US POOL_SECOND_US
 /* After a commit, gateways may send calls to the previous version for this time (W9). */
 #define POOL_LAG_US (2 * POOL_SECOND_US)
+
+/** Why a version needs a further instance, the most urgent reason first. */
+enum pool_need {
+	NEED_NESTED, /* it has none, and calls from other functions wait */
+	NEED_FIRST,  /* it has none, and calls wait or will come */
+	NEED_CANDIDATE,
+	NEED_SUCCESSOR,
+	NEED_MORE,
+	NEED_MINIMUM,
+	NEED_RESTORE, /* it had one before the worker restarted (W28) */
+	NEED_NONE
+};
+
+/** A start or wake that a version needs, or the start of an instance (W3). */
+struct pool_start {
+	struct jsl_list link; /* in a round of the scheduler */
+	struct jsl_pool_version *version;
+	struct jsl_pool_instance *instance; /* NULL: it has not begun */
+	enum pool_need need;
+	uint64_t needed_us; /* since when */
+	bool is_promised;   /* instances are leaving to make room for it */
+
+	/* Its work is the time in which one of its threads is runnable. */
+	uint64_t expected_us, work_us;
+	uint64_t charged_us; /* the work that its owner has been charged for */
+	uint64_t window_us, window_work_us; /* the last check whether it waits */
+	bool is_waiting;		    /* for something other than a core */
+	uint64_t suspended_us;		    /* when it was last suspended */
+	uint64_t paused_us; /* the sum of the suspensions that have ended */
+};
+
+/** What an owner has got in a round of the scheduler. */
+struct pool_turn {
+	uint32_t cores;
+	enum pool_need closed_from; /* these needs wait until an eviction is complete */
+	uint32_t pending_wakes;	    /* that wait for evictions */
+	uint64_t pending_bytes;
+};
 
 /** Sums over instances. */
 struct pool_usage {
@@ -36,14 +76,17 @@ struct pool_queue_size {
 
 struct pool_owner {
 	struct jsl_map_node node;
-	struct jsl_list link;	  /* in the pool's owners */
-	struct jsl_list versions; /* in the order of their turns to start */
+	struct jsl_list link; /* in the pool's owners */
+	struct jsl_list versions;
 	uint32_t limit, max_sleepers, share;
+	uint64_t start_work_us,
+		decayed_us; /* the recent work of its starts, as of then */
 	struct pool_queue_size waiting;
 
 	/* Valid during a plan. */
-	struct pool_usage usage, extra;	   /* of regular and of extra instances */
-	uint32_t launching[POOL_ROLE_END]; /* guests count as regular */
+	struct pool_usage usage, extra; /* of regular and of extra instances */
+	uint32_t booting, booting_replacements;
+	struct pool_turn turn;
 	uint32_t sleepers;
 };
 
@@ -60,9 +103,10 @@ struct pool_sleep {
 };
 
 struct jsl_pool_instance {
-	struct jsl_list link;	/* in its version */
-	struct jsl_list action; /* in the pool's orders */
-	struct jsl_list victim; /* in a choice of victims.c */
+	struct jsl_list link;	 /* in its version */
+	struct jsl_list action;	 /* in the pool's orders */
+	struct jsl_list closing; /* in the pool's list of that name */
+	struct jsl_list victim;	 /* in a choice of victims.c */
 	struct jsl_pool_version *version;
 	void *arg;
 	enum pool_state state;
@@ -75,6 +119,7 @@ struct jsl_pool_instance {
 	uint32_t running; /* calls that have a slot */
 	uint64_t calls;	  /* that have ended */
 	uint64_t revision;
+	struct pool_start start;
 	uint64_t started_us, used_us;
 	uint64_t ready_us;  /* the end of its start, or of its last wake */
 	uint64_t unused_us; /* without any call it is POOL_UNUSED from then on */
@@ -154,12 +199,14 @@ struct jsl_pool_version {
 
 	/* W3: the estimates that decide about a further instance. */
 	uint64_t run_us, start_us;
-	uint64_t progress_us; /* when a call last left the queue for an instance */
-	uint64_t backlog_us;  /* the time with a queue, less the time without one */
-	uint64_t sampled_us;  /* of backlog_us */
+	uint64_t start_work_us; /* of its last start; 0: unknown */
+	uint64_t progress_us;	/* when a call last left the queue for an instance */
+	uint64_t backlog_us;	/* the time with a queue, less the time without one */
+	uint64_t sampled_us;	/* of backlog_us */
 
 	uint32_t short_calls; /* in a row; enough of them let calls go ahead */
 
+	struct pool_start next_start;
 	/* By the last plan: why no further instance comes, or 0 if one does. */
 	enum jsl_pool_rejection obstacle;
 
@@ -174,14 +221,14 @@ struct jsl_pool_version {
 struct jsl_pool {
 	struct jsl_pool_opts opts;
 	struct jsl_map versions, owners_by_id;
-	struct jsl_list owners; /* in the order of their turns to start */
+	struct jsl_list owners;
 	struct pool_queue_size waiting;
 	bool cores_full, stopping;
 	uint64_t plan_us;
 
 	/* Valid during a plan. */
 	struct pool_usage usage, extra; /* of regular and of extra instances */
-	struct pool_usage guests;	/* a part of `extra` */
+	struct pool_usage borrowed;	/* by guests and borrowers; a part of `extra` */
 	uint64_t shares;		/* of the owners with instances or calls */
 	uint32_t sleepers;
 	uint64_t sleeping_bytes; /* a part of `usage` that counts for no owner */
@@ -191,6 +238,7 @@ struct jsl_pool {
 	struct jsl_list runnable; /* versions that may have a call and a slot for it */
 	struct jsl_list orders;	  /* instances that need an action */
 	struct jsl_list upkeep;	  /* versions that may need a FETCH or a FORGET */
+	struct jsl_list closing;  /* instances that have to close streams */
 	struct jsl_list reports;  /* candidates that need a REPORT */
 };
 
@@ -268,6 +316,24 @@ static inline uint64_t pool_begin_of(const struct jsl_pool_instance *i)
 	return i->has_slept ? i->waking_us : i->started_us;
 }
 
+/** The time since the start of @i began, without the time in which it was suspended. */
+static inline uint64_t pool_age(uint64_t now_us, const struct jsl_pool_instance *i)
+{
+	return (i->state == POOL_SUSPENDED ? i->start.suspended_us : now_us) -
+	       i->started_us - i->start.paused_us;
+}
+
+/** How long a start of @v may take on a busy machine. */
+static inline uint64_t pool_longest_start(const struct jsl_pool_version *v)
+{
+	return JSL_INSTANCE_START_FACTOR * UINT64_C(1000) * v->settings.start_ms;
+}
+
+static inline bool pool_borrows(const struct jsl_pool_instance *i)
+{
+	return i->role == POOL_GUEST || i->role == POOL_BORROWER;
+}
+
 static inline bool pool_is_candidate(const struct jsl_pool_version *v)
 {
 	return jsl_pool_is_candidate(v->settings.number);
@@ -332,7 +398,7 @@ static inline bool pool_has_code_for(const struct jsl_pool_version *v,
 }
 
 /* instances.c */
-/** Add an instance that reserves @bytes. Returns false without memory. */
+/** Begin the next_start of @v, which reserves @bytes. Returns false without memory. */
 bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v,
 		     enum pool_role role, uint64_t bytes);
 /** @i takes no more calls, and stops after its last one. */

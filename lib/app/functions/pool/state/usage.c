@@ -4,8 +4,6 @@
  * them when it begins, and again after each start or eviction.
  */
 
-#include <string.h>
-
 #include "app/functions/pool/state/state.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -34,26 +32,28 @@ static void count_instance(struct jsl_pool *p, const struct jsl_pool_instance *i
 	if (i->state == POOL_SLEEPING)
 		p->sleeping_bytes += i->bytes;
 	else
-		add(i->role == POOL_REGULAR ? &o->usage : &o->extra, i);
+		add(i->role == POOL_REGULAR || i->role == POOL_BORROWER ? &o->usage
+									: &o->extra,
+		    i);
 	p->sleepers += pool_is(i, POOL_ASLEEP);
 	o->sleepers += pool_is(i, POOL_ASLEEP);
-	o->launching[i->role == POOL_GUEST ? POOL_REGULAR : i->role] +=
-		pool_is(i, POOL_BOOTING);
-	if (i->role == POOL_GUEST)
-		add(&p->guests, i);
+	o->booting += pool_is(i, POOL_BOOTING);
+	if (i->role == POOL_CANDIDATE || i->role == POOL_SUCCESSOR)
+		o->booting_replacements += pool_is(i, POOL_BOOTING);
+	if (pool_borrows(i))
+		add(&p->borrowed, i);
 }
 
 void jsl_pool__count(struct jsl_pool *p)
 {
-	p->usage = p->extra = p->guests = (struct pool_usage){0};
+	p->usage = p->extra = p->borrowed = (struct pool_usage){0};
 	p->shares = p->sleeping_bytes = 0;
 	p->sleepers = 0;
 	jsl_list_foreach (it, &p->owners) {
 		struct pool_owner *o = pool_owner_of(it);
 
 		o->usage = o->extra = (struct pool_usage){0};
-		o->sleepers = 0;
-		memset(o->launching, 0, sizeof(o->launching));
+		o->sleepers = o->booting = o->booting_replacements = 0;
 	}
 	jsl_map_foreach (node, &p->versions) {
 		jsl_list_foreach (it, &pool_version_of(node)->instances)

@@ -18,7 +18,7 @@ static const struct jsl_key unknown_owner = {.hi = 1};
 
 /* ---- owners ---- */
 
-/* Finds or adds an owner. A new one has the next turn. */
+/* Finds or adds an owner.  */
 static struct pool_owner *owner_with(struct jsl_pool *p, struct jsl_key key)
 {
 	struct jsl_map_node *node = jsl_map_get(&p->owners_by_id, key);
@@ -92,6 +92,7 @@ struct jsl_pool_version *jsl_pool__version(struct jsl_pool *p, uint64_t number)
 	}
 	v->settings.number = number;
 	v->start_us = ASSUMED_START_US;
+	v->next_start = (struct pool_start){.version = v, .need = NEED_NONE};
 	jsl_list_init(&v->runnable);
 	jsl_list_init(&v->upkeep);
 	jsl_list_init(&v->candidacy.due);
@@ -163,7 +164,8 @@ uint32_t jsl_pool__count_regular(const struct jsl_pool_version *v, unsigned stat
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 
 		n += pool_is(i, states) &&
-		     (i->role == POOL_REGULAR || i->state == POOL_SERVING);
+		     (i->role == POOL_REGULAR || i->role == POOL_BORROWER ||
+		      i->state == POOL_SERVING);
 	}
 	return n;
 }
