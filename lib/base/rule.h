@@ -442,6 +442,10 @@ enum jsl_rule {
 	JSL_RULE_W8_BORROW,        /* a guess borrows from the reserve */
 	JSL_RULE_W8_OUTGROWN,      /* a borrower stays within the reserve */
 	JSL_RULE_W8_INHERIT,       /* a version inherits the last peak */
+	JSL_RULE_W3_LIFO,          /* the newest call goes first in overload */
+	JSL_RULE_W3_GROWING,       /* a queue that does not grow is in order */
+	JSL_RULE_W3_PATIENT,       /* patient clients are not starved */
+	JSL_RULE_W8_SIBLINGS,      /* a function leaves room in the queue */
 	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */
 	JSL_RULE_W8_HELD,          /* nor does it wait for one that drains */
 	JSL_RULE_W8_GUEST,         /* its instance may start in the reserve */

@@ -514,6 +514,11 @@ W3_OPEN|pool_starts|0|an owner's open starts have a limit
 W8_BORROW|pool_starts|0|a guess borrows from the reserve
 W8_OUTGROWN|pool_starts|0|a borrower stays within the reserve
 W8_INHERIT|pool_starts|0|a version inherits the last peak
+none|pool_overload|0|nothing
+W3_LIFO|pool_overload|0|the newest call goes first in overload
+W3_GROWING|pool_overload|0|a queue that does not grow is in order
+W3_PATIENT|pool_overload|0|patient clients are not starved
+W8_SIBLINGS|pool_overload|0|a function leaves room in the queue
 W8_CALLERS|pool_nested|0|a target evicts no busy caller
 W8_HELD|pool_nested|0|nor waits for one that drains
 W8_GUEST|functions|1|it may start in the reserve

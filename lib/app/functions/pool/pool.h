@@ -37,7 +37,7 @@ struct jsl_pool_opts {
 	uint64_t alone_bytes;  /* a higher limit while there is only one instance, or 0 */
 	uint64_t reserve_bytes; /* in addition, while instances replace others (W14) */
 	uint32_t cores;		/* at least 1 (W3) */
-	/* Of all waiting calls. An owner gets half of the room that others leave. */
+	/* Of all waiting calls. A version gets half of the room that others leave. */
 	uint32_t waiting_calls;
 	uint64_t waiting_bytes;
 	/* Calls beyond its concurrency that an instance gets while its calls are short.

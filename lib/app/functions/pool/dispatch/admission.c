@@ -29,10 +29,18 @@ static enum jsl_pool_rejection reason_to_reject(const struct jsl_pool *p, uint64
 	return v->part == 0 && jsl_pool__minimum(p, v) == 0 ? JSL_POOL_NO_PART : 0;
 }
 
-/* An owner's calls take at most half of the room that the other owners leave. */
-static bool may_wait(const struct jsl_pool *p, const struct pool_owner *o)
+/*
+ * A version takes at most half of the room that the others leave, and all versions of an
+ * owner at most two thirds.
+ */
+static bool may_wait(const struct jsl_pool *p, const struct jsl_pool_version *v)
 {
-	struct pool_queue_size own = o->waiting;
+	struct pool_queue_size own = v->owner->waiting;
+
+	if (JSL_RULE(W8_SIBLINGS)) {
+		own.calls = (own.calls + v->waiting.calls) / 2;
+		own.bytes = (own.bytes + v->waiting.bytes) / 2;
+	}
 
 	if (!JSL_RULE(W8_QUEUE))
 		own = (struct pool_queue_size){0};
@@ -46,7 +54,7 @@ static enum jsl_pool_rejection admit(const struct jsl_pool *p, uint64_t now_us,
 {
 	if (v->gone)
 		return JSL_POOL_GONE;
-	if (!may_wait(p, v->owner) &&
+	if (!may_wait(p, v) &&
 	    (jsl_pool__free_slots(v) <= v->waiting.calls || !pool_has_code_for(v, c)))
 		return JSL_POOL_QUEUE_FULL;
 	return reason_to_reject(p, now_us, v, c);
@@ -107,7 +115,7 @@ void jsl_pool_call(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c)
 static bool awaits_first_start(uint64_t now_us, const struct jsl_pool_version *v,
 			       const struct jsl_pool_call *c)
 {
-	uint64_t end_us = c->since_us + c->wait_ms * UINT64_C(1000);
+	uint64_t end_us = pool_deadline_of(c);
 
 	if (v->in_state[POOL_SERVING] > 0 || now_us > end_us + pool_longest_start(v))
 		return false;
@@ -133,7 +141,7 @@ static enum jsl_pool_rejection reason_to_expire(uint64_t now_us,
 
 	if (has_code && instance < starting && awaits_first_start(now_us, v, c))
 		return 0;
-	if (waited_us > (uint64_t)c->wait_ms * 1000)
+	if (now_us > pool_deadline_of(c))
 		return JSL_POOL_WAITED;
 	if (c->patience_ms == 0 || waited_us < (uint64_t)c->patience_ms * 1000)
 		return 0;

@@ -92,11 +92,11 @@ static bool next_rejection(struct jsl_pool *p, struct jsl_pool_action *ret)
 	return true;
 }
 
-/* Take the action for the oldest call of @v. Returns false if it has to wait. */
+/* Take the action for the next call of @v. Returns false if it has to wait. */
 static bool next_of_version(struct jsl_pool *p, uint64_t now_us,
 			    struct jsl_pool_version *v, struct jsl_pool_action *ret)
 {
-	struct jsl_pool_call *c = pool_head(v);
+	struct jsl_pool_call *c = jsl_pool__next_in_queue(now_us, v);
 	struct jsl_pool_instance *i;
 
 	if (c == NULL || !pool_has_code_for(v, c))

@@ -8,6 +8,12 @@
 
 #include "app/functions/pool/state/state.h"
 
+/** The end of the wait_ms of @c. */
+static inline uint64_t pool_deadline_of(const struct jsl_pool_call *c)
+{
+	return c->since_us + c->wait_ms * UINT64_C(1000);
+}
+
 /* admission.c */
 /** Reject the calls of @v that cannot wait any longer. */
 void jsl_pool__expire(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v);
@@ -34,6 +40,9 @@ bool jsl_pool__next_call(struct jsl_pool *p, uint64_t now_us,
 			 struct jsl_pool_action *ret);
 
 /* queue.c */
+/** The call of @v that gets the next free slot, or NULL. */
+struct jsl_pool_call *jsl_pool__next_in_queue(uint64_t now_us,
+					      const struct jsl_pool_version *v);
 void jsl_pool__enqueue(struct jsl_pool *p, struct jsl_pool_version *v,
 		       struct jsl_pool_call *c, struct jsl_list *before);
 void jsl_pool__dequeue(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c);

@@ -152,6 +152,14 @@ struct pool_backoff {
 	uint64_t until_us;
 };
 
+/** What a version has seen since its queue was last empty (W3). */
+struct pool_overload {
+	uint64_t lost;	       /* waiting calls that were abandoned or have expired */
+	uint64_t highest;      /* the highest sum of those and the waiting calls */
+	uint64_t grown_us;     /* when that sum was reached */
+	uint64_t abandoned_us; /* when a client last left, or 0 */
+};
+
 /** The state of a version that is a candidate. */
 struct pool_candidacy {
 	uint64_t target;
@@ -183,6 +191,7 @@ struct jsl_pool_version {
 	struct jsl_list queue;			   /* the oldest first */
 	struct pool_queue_size waiting;
 	uint32_t nested; /* of the waiting calls */
+	struct pool_overload overload;
 	uint64_t used_us;
 
 	struct pool_candidacy candidacy;
