@@ -446,6 +446,9 @@ enum jsl_rule {
 	JSL_RULE_W3_GROWING,       /* a queue that does not grow is in order */
 	JSL_RULE_W3_PATIENT,       /* patient clients are not starved */
 	JSL_RULE_W8_SIBLINGS,      /* a function leaves room in the queue */
+	JSL_RULE_W25_SAVING,       /* a slow disk makes no save overdue */
+	JSL_RULE_W25_FITS,         /* an image evicts only if it will fit */
+	JSL_RULE_W25_ADAPT,        /* bursts of wakes get more free memory */
 	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */
 	JSL_RULE_W8_HELD,          /* nor does it wait for one that drains */
 	JSL_RULE_W8_GUEST,         /* its instance may start in the reserve */

@@ -487,6 +487,52 @@ START_TEST(a_nested_call_wakes_a_guest)
 }
 END_TEST
 
+START_TEST(a_save_on_a_slow_disk_is_not_evicted)
+{
+	const struct call *c;
+
+	begin_sleepy(150, 1000);
+	w.versions[1].save_ms = 30000;
+	warm(1);
+	c = call(2, 1);
+	pass(2000);
+	jsl_pool_saving(w.jvms[0].instance);
+	ck_assert_int_eq(finish(c), ANSWERED);
+	ck_assert_uint_eq(STATS(1).sleeping, 1);
+}
+END_TEST
+
+START_TEST(an_image_that_cannot_fit_evicts_no_other)
+{
+	begin_sleepy(1000, 150);
+	w.versions[3].used_bytes = 400 * MB;
+	put_to_sleep(1, 3);
+	pass(IDLE_MS);
+	ck_assert(STATS(0).sleeping == 2 && STATS(3).frozen == 1);
+}
+END_TEST
+
+START_TEST(bursts_of_wakes_get_more_free_memory_for_a_while)
+{
+	uint64_t next = 0;
+
+	begin_sleepy(850, 10000);
+	put_to_sleep(1, 20);
+	for (int burst = 0; burst < 10; burst++) {
+		for (int n = 0; n < 3; n++)
+			call(1 + next++ % 20, 1);
+		if (burst >= 5)
+			ck_assert_uint_eq(STATS(0).waking, 3);
+		pass(5000);
+	}
+	for (int n = 0; n < 70; n++) {
+		warm(1 + next++ % 20);
+		pass(5000);
+	}
+	ck_assert_uint_eq(STATS(0).idle, 7);
+}
+END_TEST
+
 SUITE_MAIN("pool_sleep", a_call_wakes_the_sleeping_instance,
 	   only_the_last_instance_hibernates, other_instances_stop_as_usual,
 	   a_call_cancels_a_hibernation, a_failed_wake_costs_one_start,
@@ -505,4 +551,6 @@ SUITE_MAIN("pool_sleep", a_call_wakes_the_sleeping_instance,
 	   a_victim_cannot_take_its_memory_back, a_hibernation_that_hangs_is_evicted,
 	   waiting_calls_get_one_hibernation_for_each_core,
 	   a_burst_of_wakes_stops_no_busy_instance, memory_is_kept_free_for_the_next_wake,
-	   a_nested_call_wakes_a_guest)
+	   a_nested_call_wakes_a_guest, a_save_on_a_slow_disk_is_not_evicted,
+	   an_image_that_cannot_fit_evicts_no_other,
+	   bursts_of_wakes_get_more_free_memory_for_a_while)

@@ -35,6 +35,8 @@ void jsl_pool__review_guests(struct jsl_pool *p, uint64_t now_us,
 			     struct jsl_pool_version *v);
 
 /* headroom.c */
+/** A wake has had to wait for a hibernation. */
+void jsl_pool__note_late_wake(struct jsl_pool *p, uint64_t now_us);
 /** Free memory for the next wake, and save frozen instances. */
 void jsl_pool__save_ahead(struct jsl_pool *p, uint64_t now_us);
 

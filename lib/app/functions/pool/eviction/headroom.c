@@ -8,11 +8,27 @@
 #include "base/rule.h"
 #include "base/util.h"
 
-/* At most one part in this many of the memory is kept free for the next wake. */
+/* No memory is kept free for a wake that needs more than one part in this many. */
 #define HEADROOM_PARTS 4
+/* Each wake that had to wait keeps memory free for a further one, for this time. */
+#define LATE_WAKE_US   (300 * POOL_SECOND_US)
+#define LATE_WAKES_MAX 4
 
-/* True if the largest sleeping instance would have to wait for a hibernation. */
-static bool lacks_headroom(const struct jsl_pool *p, uint64_t *ret_bytes)
+static uint32_t late_wakes(const struct jsl_pool *p, uint64_t now_us)
+{
+	return now_us < p->late_wake_us + LATE_WAKE_US && JSL_RULE(W25_ADAPT)
+		       ? p->late_wakes
+		       : 0;
+}
+
+void jsl_pool__note_late_wake(struct jsl_pool *p, uint64_t now_us)
+{
+	p->late_wakes = (uint32_t)jsl_min(late_wakes(p, now_us) + 1, LATE_WAKES_MAX);
+	p->late_wake_us = now_us;
+}
+
+/* True if the next wakes might have to wait for a hibernation. */
+static bool lacks_headroom(const struct jsl_pool *p, uint64_t now_us, uint64_t *ret_bytes)
 {
 	uint64_t used_bytes = p->usage.bytes - p->usage.leaving_bytes, bytes = 0;
 
@@ -26,6 +42,7 @@ static bool lacks_headroom(const struct jsl_pool *p, uint64_t *ret_bytes)
 		else if (i->sleep.awake_bytes <= p->opts.memory_bytes / HEADROOM_PARTS)
 			bytes = jsl_max(bytes, i->sleep.awake_bytes);
 	}
+	bytes = jsl_min(bytes * (1 + late_wakes(p, now_us)), p->opts.memory_bytes / 2);
 	if (bytes == 0 || used_bytes + bytes <= p->opts.memory_bytes)
 		return false;
 	*ret_bytes = bytes;
@@ -94,7 +111,7 @@ void jsl_pool__save_ahead(struct jsl_pool *p, uint64_t now_us)
 
 	if (p->sleepers == 0 || p->opts.hibernation_bytes == 0)
 		return;
-	if (p->sleepers < p->opts.max_sleeping && lacks_headroom(p, &bytes) &&
+	if (p->sleepers < p->opts.max_sleeping && lacks_headroom(p, now_us, &bytes) &&
 	    jsl_pool__hibernations(p, NULL) < p->opts.cores && JSL_RULE(W25_HEADROOM))
 		make_headroom(p, now_us, bytes);
 	if (jsl_pool__hibernations(p, NULL) == 0 && JSL_RULE(W25_RETRY))

@@ -88,6 +88,12 @@ void jsl_pool__retire_or_hibernate(struct jsl_pool *p, uint64_t now_us,
 		jsl_pool__retire(p, i, why);
 }
 
+void jsl_pool_saving(struct jsl_pool_instance *i)
+{
+	if (JSL_RULE(W25_SAVING))
+		i->sleep.due_us = UINT64_MAX;
+}
+
 void jsl_pool_asleep(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
 		     const struct jsl_pool_sleep *sleep)
 {

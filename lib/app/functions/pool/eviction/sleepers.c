@@ -23,6 +23,8 @@ struct claim {
 
 static uint64_t use_of(const struct jsl_pool_instance *i, enum resource resource)
 {
+	if (!jsl_list_empty(&i->victim))
+		return 0;
 	if (resource == SLOTS)
 		return pool_is(i, POOL_ASLEEP);
 	if (resource == DISK)
@@ -65,6 +67,8 @@ static bool has_just_yielded(const struct jsl_pool_instance *i)
 /* A new image competes with the existing ones, and may lose. */
 static bool may_lose(const struct claim *c, const struct jsl_pool_instance *i)
 {
+	if (!jsl_list_empty(&i->victim))
+		return false;
 	if (i->version == c->claimant)
 		return c->resource == DISK;
 	return c->resource == SLOTS ? !has_just_yielded(i) : i->state == POOL_SLEEPING;
@@ -141,16 +145,40 @@ static uint64_t image_limit(const struct jsl_pool *p, const struct jsl_pool_inst
 	return jsl_min(most, free_bytes);
 }
 
+/* True if enough other images would lose against one of @bytes for @i. Evicts none. */
+static bool would_fit(const struct jsl_pool *p, struct jsl_pool_instance *i,
+		      uint64_t bytes)
+{
+	const struct claim claim = {DISK, i->version};
+	struct jsl_list losers;
+	bool fits = true;
+
+	jsl_list_init(&losers);
+	i->sleep.image_bytes = bytes;
+	while (fits && jsl_pool__disk_bytes(p) > p->opts.hibernation_bytes) {
+		struct jsl_pool_instance *loser = find_loser(p, &claim);
+
+		fits = loser != NULL && loser != i;
+		if (fits)
+			jsl_list_push_back(&losers, &loser->victim);
+	}
+	while (jsl_list_pop_front(&losers) != NULL)
+		continue;
+	return fits;
+}
+
 void jsl_pool__reserve_disk(struct jsl_pool *p, struct jsl_pool_instance *i)
 {
 	const struct claim claim = {DISK, i->version};
 	uint64_t budget = p->opts.hibernation_bytes, used;
 	/* Compression usually halves an image, so a first save evicts only for that. */
 	uint64_t least = i->sleep.failed_saves == 0 ? i->bytes / 2 : i->bytes;
+	/* It may also gain nothing, and then the evictions must not have been in vain. */
+	bool may_evict = would_fit(p, i, i->bytes) || !JSL_RULE(W25_FITS);
 
 	i->sleep.image_bytes = jsl_min(least, budget);
 	while ((used = jsl_pool__disk_bytes(p)) > budget && JSL_RULE(W25_DISK)) {
-		struct jsl_pool_instance *loser = find_loser(p, &claim);
+		struct jsl_pool_instance *loser = may_evict ? find_loser(p, &claim) : i;
 
 		if (loser == i || !evict(p, loser, JSL_POOL_STOP_NO_DISK)) {
 			i->sleep.image_bytes = 0;

@@ -23,6 +23,8 @@ static enum pool_attempt start(struct pool_round *r, struct jsl_pool_version *v,
 			       enum pool_role role, uint64_t bytes)
 {
 	if (v->sleeper != NULL) {
+		if (v->next_start.needed_us < r->now_us)
+			jsl_pool__note_late_wake(r->pool, r->now_us);
 		jsl_pool__wake(r->pool, r->now_us, v->sleeper, role, bytes);
 		return ATTEMPT_STARTED;
 	}

@@ -106,7 +106,7 @@ struct jsl_pool_instance {
 	struct jsl_list link;	 /* in its version */
 	struct jsl_list action;	 /* in the pool's orders */
 	struct jsl_list closing; /* in the pool's list of that name */
-	struct jsl_list victim;	 /* in a choice of victims.c */
+	struct jsl_list victim;	 /* in a choice of victims */
 	struct jsl_pool_version *version;
 	void *arg;
 	enum pool_state state;
@@ -234,6 +234,10 @@ struct jsl_pool {
 	struct pool_queue_size waiting;
 	bool cores_full, stopping;
 	uint64_t plan_us;
+
+	/* W25: the recent wakes that had to wait for memory, as of the last one. */
+	uint32_t late_wakes;
+	uint64_t late_wake_us;
 
 	/* Valid during a plan. */
 	struct pool_usage usage, extra; /* of regular and of extra instances */
