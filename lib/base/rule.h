@@ -449,6 +449,7 @@ enum jsl_rule {
 	JSL_RULE_W25_SAVING,       /* a slow disk makes no save overdue */
 	JSL_RULE_W25_FITS,         /* an image evicts only if it will fit */
 	JSL_RULE_W25_ADAPT,        /* bursts of wakes get more free memory */
+	JSL_RULE_W20_SPREAD,       /* a release closes streams one by one */
 	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */
 	JSL_RULE_W8_HELD,          /* nor does it wait for one that drains */
 	JSL_RULE_W8_GUEST,         /* its instance may start in the reserve */

@@ -185,9 +185,13 @@ static void run_call(const struct jsl_pool_action *a)
 
 static void cut_streams(const struct jsl_pool_action *a)
 {
+	uint32_t left = jsl_pool_instance_info(a->instance).streams;
+	uint32_t kept = a->kind == JSL_POOL_SHED ? a->streams : 0;
+
 	for (struct call *c = w.calls; c < w.calls + w.n_calls; c++) {
-		if (c->outcome == RUNS && c->streams &&
+		if (c->outcome == RUNS && c->streams && left > kept &&
 		    c->jvm == jsl_pool_arg(a->instance)) {
+			left--;
 			c->cut = a->cut;
 			c->ends_at = w.now;
 		}
@@ -224,6 +228,7 @@ static void carry_out(const struct jsl_pool_action *a)
 
 	switch (a->kind) {
 	case JSL_POOL_RUN: run_call(a); break;
+	case JSL_POOL_SHED:
 	case JSL_POOL_CUT: cut_streams(a); break;
 	case JSL_POOL_START: start_jvm(a); break;
 	case JSL_POOL_REPORT: v->report = jsl_pool_report(w.pool, a->number); break;

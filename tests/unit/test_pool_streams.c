@@ -296,6 +296,21 @@ START_TEST(so_does_the_loss_of_hosting)
 }
 END_TEST
 
+START_TEST(a_release_closes_streams_one_by_one)
+{
+	begin();
+	for (int n = 0; n < 28; n++)
+		open_socket(1);
+	set_current(1, false);
+	pass(2500);
+	for (uint32_t left = 28; left > 0; left--) {
+		ck_assert_uint_eq(STATS(1).streams, left);
+		pass(1000);
+	}
+	ck_assert_uint_eq(instances(1), 0);
+}
+END_TEST
+
 SUITE_MAIN("pool_streams", streams_of_a_server_take_no_place,
 	   the_stream_of_a_handler_keeps_its_place,
 	   an_instance_is_in_use_until_its_last_stream_ends,
@@ -312,4 +327,5 @@ SUITE_MAIN("pool_streams", streams_of_a_server_take_no_place,
 	   an_idle_instance_is_evicted_before_one_with_streams,
 	   a_stopping_worker_shortens_the_deadline,
 	   a_stream_that_begins_after_the_deadline_is_closed,
-	   a_deletion_closes_streams_at_once, so_does_the_loss_of_hosting)
+	   a_deletion_closes_streams_at_once, so_does_the_loss_of_hosting,
+	   a_release_closes_streams_one_by_one)

@@ -74,6 +74,21 @@ void streams_cut(struct world *w, struct instance *i)
 		stream_abort(w, jsl_container_of(it, struct request, running));
 }
 
+void streams_shed(struct world *w, struct instance *i, unsigned kept)
+{
+	unsigned left = jsl_pool_instance_info(i->pooled).streams;
+
+	expect(w, kept > 0, "W20: the last stream is closed before its deadline");
+	jsl_list_foreach (it, &i->running) {
+		struct request *q = jsl_container_of(it, struct request, running);
+
+		if (left > kept && q->detached && q->call->shape == HANDSHAKE) {
+			stream_abort(w, q);
+			left--;
+		}
+	}
+}
+
 static void set_streaming(struct world *w, struct request *q)
 {
 	q->streaming = true;

@@ -300,6 +300,9 @@ void worker_act(struct world *w, struct node *n)
 			start_set_suspended(w, jsl_pool_arg(a.instance),
 					    a.kind == JSL_POOL_SUSPEND);
 			break;
+		case JSL_POOL_SHED:
+			streams_shed(w, jsl_pool_arg(a.instance), a.streams);
+			break;
 		case JSL_POOL_CUT: streams_cut(w, jsl_pool_arg(a.instance)); break;
 		case JSL_POOL_STOP: instance_stop(w, n, &a); break;
 		case JSL_POOL_REPORT:

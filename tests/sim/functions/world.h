@@ -422,6 +422,7 @@ void stream_begin(struct world *w, struct request *q);
 void stream_continue(struct world *w, struct request *q);
 /** End @q soon, if it has a stream. */
 void stream_abort(struct world *w, struct request *q);
+void streams_shed(struct world *w, struct instance *i, unsigned kept);
 void streams_cut(struct world *w, struct instance *i);
 
 /* rules.c: each function checks the rules that concern one event */

@@ -133,7 +133,8 @@ enum jsl_pool_action_kind {
 	JSL_POOL_FETCH,	  /* get the code; then jsl_pool_loaded() or jsl_pool_remove() */
 	JSL_POOL_START,	  /* start .instance; then jsl_pool_ready() or jsl_pool_ended() */
 	JSL_POOL_STOP,	  /* end .instance, which has no calls; then jsl_pool_ended() */
-	JSL_POOL_CUT, /* close the streams of .instance, and its later ones, for .cut */
+	JSL_POOL_CUT,  /* close the streams of .instance, and its later ones, for .cut */
+	JSL_POOL_SHED, /* close endless streams of .instance until .streams are left */
 	JSL_POOL_FORGET, /* the version is dropped: drop its code and its fetch */
 	JSL_POOL_REPORT, /* send jsl_pool_report() of this candidate to the leader */
 	/* .instance is idle or frozen; then jsl_pool_asleep(), unless a WAKE comes */
@@ -151,6 +152,7 @@ struct jsl_pool_action {
 	enum jsl_pool_rejection rejection;
 	enum jsl_pool_stop stop;
 	enum jsl_pool_cut cut;
+	uint32_t streams;
 	/* Of a STOP: kill it without a wake, for which no memory is reserved. */
 	bool discard;
 	/* Of a HIBERNATE. */

@@ -65,6 +65,10 @@ void host__act(struct host *h, uint64_t now_us)
 		case JSL_POOL_SUSPEND: jsl_instance_suspend_start(jvm_of(&a)); break;
 		case JSL_POOL_RESUME: jsl_instance_resume_start(jvm_of(&a)); break;
 		case JSL_POOL_STOP: host__stop(&a); break;
+		case JSL_POOL_SHED:
+			host__shed(jsl_pool_arg(a.instance), a.streams,
+				   "it has been replaced");
+			break;
 		case JSL_POOL_CUT: host__cut(&a); break;
 		case JSL_POOL_HIBERNATE: host__hibernate(&a); break;
 		case JSL_POOL_WAKE: host__wake(now_us, &a); break;

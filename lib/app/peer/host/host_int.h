@@ -190,6 +190,8 @@ void host__free_handovers(struct host *h);
 /* instances.c */
 void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__cut(const struct jsl_pool_action *a);
+/** Close the endless streams of @i until @kept streams are left. */
+void host__shed(struct host_instance *i, uint32_t kept, const char *why);
 void host__stop(const struct jsl_pool_action *a);
 /** The pool has moved the instances of the candidate @from to @to. */
 void host__move_instances(struct host *h, const struct host_version *from,

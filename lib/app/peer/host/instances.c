@@ -12,6 +12,8 @@
 #include "base/clock.h"
 #include "base/util.h"
 
+#define CUT_MESSAGE "the instance is stopping: see the function's log"
+
 static const char *const stop_texts[JSL_POOL_STOP_END] = {
 	[JSL_POOL_STOP_IDLE] = "it had no call for idle_ms",
 	[JSL_POOL_STOP_EVICTED] =
@@ -263,8 +265,17 @@ void host__cut(const struct jsl_pool_action *a)
 	explain_cut(i->host, a, why, sizeof(why));
 	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL, prefix, why, NULL);
 	i->is_cut = true;
-	jsl_instance_abort_streams(i->jvm,
-				   "the instance is stopping: see the function's log");
+	jsl_instance_abort_streams(i->jvm, CUT_MESSAGE);
+}
+
+void host__shed(struct host_instance *i, uint32_t kept, const char *why)
+{
+	if (jsl_instance_shed_streams(i->jvm, kept, CUT_MESSAGE) == 0 || i->is_cut)
+		return;
+	i->is_cut = true;
+	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
+			"the instance begins to close its event streams and WebSockets: ",
+			why, NULL);
 }
 
 void host__stop(const struct jsl_pool_action *a)

@@ -4,10 +4,13 @@
  *
  * A stream may never end by itself, so the streams of an instance that has to stop get a
  * deadline. A CUT closes them then, and the instance stops after its last call as usual.
+ * In a release they are closed one by one before that deadline, so that their clients do
+ * not all reconnect at once.
  */
 
 #include "app/functions/pool/dispatch/dispatch.h"
 #include "base/rule.h"
+#include "base/util.h"
 
 static void set_deadline(struct jsl_pool_instance *i, uint64_t at_us,
 			 enum jsl_pool_cut why)
@@ -16,6 +19,7 @@ static void set_deadline(struct jsl_pool_instance *i, uint64_t at_us,
 		return;
 	i->cut_us = at_us;
 	i->cut = why;
+	i->spread = 0;
 }
 
 /* Without this deadline, the streams would keep their clients on the old code. */
@@ -73,6 +77,31 @@ static void cut(struct jsl_pool *p, struct jsl_pool_instance *i)
 		jsl_pool__retire(p, i, JSL_POOL_STOP_REPLACED);
 }
 
+/*
+ * The streams that may stay open fall linearly to none at the deadline. That begins after
+ * the lag, so that the clients reconnect to the new version.
+ */
+static void shed(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
+{
+	uint64_t span_us = p->opts.replaced_drain_us -
+			   jsl_min(POOL_LAG_US, p->opts.replaced_drain_us / 2);
+	uint64_t left_us = i->cut_us - now_us, allowed;
+
+	if (left_us > span_us) {
+		pool_plan_at(p, i->cut_us - span_us);
+		return;
+	}
+	if (i->streams > i->spread)
+		i->spread = i->kept = i->streams;
+	allowed = (i->spread * left_us + span_us - 1) / span_us;
+	if (allowed < i->kept && allowed < i->streams) {
+		i->kept = (uint32_t)allowed;
+		pool_enlist(&p->closing, &i->closing);
+	}
+	pool_plan_at(p, jsl_max(i->cut_us - (allowed - 1) * span_us / i->spread,
+				now_us + POOL_TICK_US));
+}
+
 void jsl_pool__review_streams(struct jsl_pool *p, uint64_t now_us,
 			      struct jsl_pool_version *v)
 {
@@ -85,10 +114,13 @@ void jsl_pool__review_streams(struct jsl_pool *p, uint64_t now_us,
 			set_drain_deadline(p, now_us, i);
 		if (i->streams == 0 || i->is_cut || i->cut_us == UINT64_MAX)
 			continue;
-		if (now_us < i->cut_us && JSL_RULE(W20_GRACE))
-			pool_plan_at(p, i->cut_us);
-		else
+		if (now_us >= i->cut_us || !JSL_RULE(W20_GRACE)) {
 			cut(p, i);
+			continue;
+		}
+		pool_plan_at(p, i->cut_us);
+		if (i->cut == JSL_POOL_CUT_REPLACED && JSL_RULE(W20_SPREAD))
+			shed(p, now_us, i);
 	}
 }
 
@@ -100,11 +132,13 @@ bool jsl_pool__next_cut(struct jsl_pool *p, struct jsl_pool_action *ret)
 
 		if (i->state == POOL_STOPPING)
 			continue;
-		*ret = (struct jsl_pool_action){.kind = JSL_POOL_CUT,
+		*ret = (struct jsl_pool_action){.kind = i->is_cut ? JSL_POOL_CUT
+								  : JSL_POOL_SHED,
 						.number = i->version->settings.number,
 						.instance = i,
 						.stop = i->stop,
-						.cut = i->cut};
+						.cut = i->cut,
+						.streams = i->kept};
 		return true;
 	}
 	return false;

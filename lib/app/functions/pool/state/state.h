@@ -133,6 +133,8 @@ struct jsl_pool_instance {
 	uint64_t cut_us;
 	enum jsl_pool_cut cut;
 	bool is_cut;
+	uint32_t spread; /* the most streams since they began to be closed one by one */
+	uint32_t kept;	 /* by the last SHED */
 
 	/* W3: its CPU time at a moment since which it has had calls (0: it has none). */
 	uint64_t cpu_us, cpu_sampled_us;
