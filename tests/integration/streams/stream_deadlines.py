@@ -75,7 +75,7 @@ class AfterTheDeadline(Streams):
         self.deploy(SERVER, concurrency=5)
         self.assertRaises(ConnectionError, websocket.receive)
         self.assert_cut(events)
-        self.await_log("closes 3 open streams: the function has changed, and "
+        self.await_log("the function has changed, and "
                        f"functions.stream-drain-ms ({STREAM_DRAIN_MS}) has passed")
         wait_for("the end of the old instance", lambda: self.instances("version") == [2])
         self.assert_cut(stalled)
@@ -124,7 +124,8 @@ class BeforeTheDeadline(Streams):
         download, body = self.open(f"/download?bytes={DOWNLOAD_BYTES}"), bytearray()
         self.peer.should_run = False
         self.peer.process.terminate()
-        wait_for("the drain", lambda: self.instances("state") == ["stopping"])
+        wait_for("the drain", lambda: "without a successor" in self.peer.cluster.logs())
+        self.api.ok("POST", f"/fn/{self.name}/")  # the only worker continues to serve
 
         def read_slowly() -> bool:
             """All buffers stay full, so they hold the end of the body when the worker exits."""

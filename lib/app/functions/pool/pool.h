@@ -96,7 +96,7 @@ struct jsl_pool_call {
 	struct jsl_list link;
 	struct jsl_pool_version *version;
 	struct jsl_pool_instance *instance;
-	uint64_t since_us;
+	uint64_t since_us, dispatched_us;
 	bool streaming, detached;
 	enum jsl_pool_rejection rejection;
 };
@@ -400,6 +400,11 @@ void jsl_pool_cannot_hibernate(struct jsl_pool *p, struct jsl_pool_instance *i);
 void jsl_pool_set_cores_full(struct jsl_pool *p, bool full);
 /** Refuse new and waiting calls, and stop each instance after its calls (W9). */
 void jsl_pool_stop(struct jsl_pool *p, uint64_t now_us);
+/** When the oldest and the newest running call began. Returns false if none runs. */
+bool jsl_pool_running_calls(const struct jsl_pool *p, uint64_t *ret_oldest_us,
+			    uint64_t *ret_newest_us);
+/** After jsl_pool_stop(): the streams have had their drain_us already, so close them. */
+void jsl_pool_end_drain(struct jsl_pool *p, uint64_t now_us);
 /** True while an instance has got its STOP, or needs only the end of its streams. */
 bool jsl_pool_awaits_end(const struct jsl_pool *p);
 /** Of all versions if @number is 0. */

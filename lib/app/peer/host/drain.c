@@ -4,6 +4,9 @@
  * workers have successors for the instances that are in use. Then it refuses calls, and
  * stops its instances (W9). The node leaves last, so it still votes, leads and sends
  * stored files while the successors fetch their code.
+ *
+ * The calls that an only worker refuses have nowhere to go. So it lingers before it
+ * refuses any: it continues to serve for as long as its older calls delay the stop.
  */
 
 #include <inttypes.h>
@@ -15,7 +18,8 @@
 #include "base/cleanup.h"
 #include "base/log.h"
 
-#define POLL_US UINT64_C(10000)
+#define POLL_US	 UINT64_C(10000)
+#define FLUSH_US UINT64_C(500000) /* for the replies of calls that have just ended */
 
 struct handover {
 	struct jsl_map_node node; /* by the number of its version */
@@ -161,18 +165,74 @@ static bool has_finished(const struct host *h, uint64_t now_us)
 	       jsl_list_empty(&h->instances);
 }
 
+static bool is_only_worker(const struct host *h)
+{
+	size_t n = jsl_node_infos(h->node, NULL, 0);
+	jsl_autofree struct jsl_node_info *members = calloc(n + 1, sizeof(*members));
+
+	if (members == NULL)
+		return false;
+	(void)jsl_node_infos(h->node, members, n);
+	for (size_t i = 0; i < n; i++)
+		if (host__is_other_worker(h, &members[i]))
+			return false;
+	return true;
+}
+
+static uint64_t drain_us(const struct host *h)
+{
+	return h->owner->daemon->conf->queue.drain_ms * 1000;
+}
+
+static void enter(struct host *h, uint64_t now_us, enum host_phase phase)
+{
+	h->phase = phase;
+	h->phase_end_us = now_us + drain_us(h);
+	if (phase == HOST_LINGERING)
+		h->has_lingered = true;
+	else
+		jsl_pool_stop(h->pool, now_us);
+}
+
+/* True while a call from before this phase is running, and has time left. */
+static bool must_linger(const struct host *h, uint64_t now_us)
+{
+	uint64_t oldest_us, newest_us;
+
+	return now_us < h->phase_end_us &&
+	       jsl_pool_running_calls(h->pool, &oldest_us, &newest_us) &&
+	       oldest_us + drain_us(h) <= h->phase_end_us;
+}
+
+/* Each call gets drain-ms only once, and no endless stream is worth an outage. */
+static void shorten_finish(struct host *h, uint64_t now_us)
+{
+	uint64_t oldest_us, newest_us;
+
+	if (!jsl_pool_running_calls(h->pool, &oldest_us, &newest_us))
+		return;
+	if (now_us >= newest_us + drain_us(h)) {
+		jsl_pool_end_drain(h->pool, now_us);
+		h->phase_end_us = jsl_min(h->phase_end_us, now_us + FLUSH_US);
+		return;
+	}
+	jsl_list_foreach (it, &h->instances)
+		host__shed(host_instance_of(it), 0, "the worker is stopping");
+}
+
 uint64_t host__drain(struct host *h, uint64_t now_us)
 {
-	if (h->phase == HOST_HANDING_OVER && !hand_over_all(h, now_us)) {
-		h->phase = HOST_FINISHING;
-		h->phase_end_us = now_us + h->owner->daemon->conf->queue.drain_ms * 1000;
-		jsl_pool_stop(h->pool, now_us);
-	}
+	if (h->phase == HOST_HANDING_OVER && !hand_over_all(h, now_us))
+		enter(h, now_us, is_only_worker(h) ? HOST_LINGERING : HOST_FINISHING);
+	if (h->phase == HOST_LINGERING && !must_linger(h, now_us))
+		enter(h, now_us, HOST_FINISHING);
+	if (h->phase == HOST_FINISHING && h->has_lingered)
+		shorten_finish(h, now_us);
 	if (h->phase == HOST_FINISHING && has_finished(h, now_us)) {
 		h->phase = HOST_LEFT;
 		jsl_node_leave(h->node);
 	}
-	if (h->phase == HOST_HANDING_OVER || h->phase == HOST_FINISHING)
+	if (h->phase != HOST_SERVING && h->phase != HOST_LEFT)
 		return now_us + POLL_US;
 	return UINT64_MAX;
 }

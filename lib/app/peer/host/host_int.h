@@ -12,6 +12,7 @@
 #include <jsl/request.h>
 
 #include "app/functions/model/message.h"
+#include "app/functions/model/placement.h"
 #include "app/functions/pool/pool.h"
 #include "app/functions/records.h"
 #include "app/logs/logs.h"
@@ -88,7 +89,8 @@ struct host_instance {
 enum host_phase {
 	HOST_SERVING,
 	HOST_HANDING_OVER, /* it serves until its successors are ready */
-	HOST_FINISHING,	   /* it refuses calls, and waits for its instances to end */
+	HOST_LINGERING, /* it is the only worker, and serves until its older calls end */
+	HOST_FINISHING, /* it refuses calls, and waits for its instances to end */
 	HOST_LEFT,
 };
 
@@ -124,6 +126,7 @@ struct host {
 
 	enum host_phase phase;
 	uint64_t phase_end_us;
+	bool has_lingered;
 	struct jsl_map handovers; /* of drain.c */
 
 	uint64_t active_us; /* the last call or start */
@@ -141,6 +144,14 @@ static inline struct host_version *host__version(const struct host *h, uint64_t 
 	struct jsl_map_node *node = jsl_map_get(&h->versions, jsl_key_u64(number));
 
 	return node != NULL ? jsl_container_of(node, struct host_version, node) : NULL;
+}
+
+/** True if @member is another worker that runs instances, and is not stopping. */
+static inline bool host__is_other_worker(const struct host *h,
+					 const struct jsl_node_info *member)
+{
+	return member->id != h->owner->self->id && jsl_placement_can_host(member, NULL) &&
+	       !jsl_placement_is_draining(member);
 }
 
 /* host.c */

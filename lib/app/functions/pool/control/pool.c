@@ -20,6 +20,7 @@ struct jsl_pool *jsl_pool_new(const struct jsl_pool_opts *opts)
 	jsl_map_init(&p->versions, opts->seed);
 	jsl_map_init(&p->owners_by_id, opts->seed);
 	jsl_list_init(&p->owners);
+	jsl_list_init(&p->running);
 	jsl_list_init(&p->rejected);
 	jsl_list_init(&p->runnable);
 	jsl_list_init(&p->orders);

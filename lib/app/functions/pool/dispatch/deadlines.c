@@ -68,6 +68,13 @@ static void set_drain_deadline(const struct jsl_pool *p, uint64_t now_us,
 		set_deadline(i, now_us + p->opts.drain_us, JSL_POOL_CUT_DRAIN);
 }
 
+void jsl_pool_end_drain(struct jsl_pool *p, uint64_t now_us)
+{
+	jsl_list_foreach (it, &p->running)
+		set_deadline(pool_call_of(it)->instance, now_us, JSL_POOL_CUT_DRAIN);
+	pool_plan_at(p, now_us);
+}
+
 /* The instances of a deleted version continue to serve the calls that wait (W9). */
 static void cut(struct jsl_pool *p, struct jsl_pool_instance *i)
 {

@@ -71,6 +71,8 @@ static void run(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call *c,
 	if (c->since_us <= i->ready_us)
 		split_wait(c, i);
 	c->instance = i;
+	c->dispatched_us = now_us;
+	jsl_list_push_back(&p->running, &c->link);
 	i->running++;
 	i->version->progress_us = now_us;
 	if (c->has_stream)
@@ -165,6 +167,7 @@ void jsl_pool_answered(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call
 	else if (v->short_calls < SHORT_CALLS)
 		v->short_calls++;
 	i->calls++;
+	jsl_list_remove(&c->link);
 	leave_instance(p, now_us, c);
 }
 
@@ -178,8 +181,19 @@ void jsl_pool_put_back(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_call
 	v->short_calls = 0;
 	c->cold = c->woken = false;
 	c->start_us = c->wake_us = 0;
+	jsl_list_remove(&c->link);
 	jsl_pool__enqueue(p, v, c, before);
 	if (p->stopping)
 		jsl_pool__reject(p, now_us, c, JSL_POOL_STOPPING);
 	leave_instance(p, now_us, c);
+}
+
+bool jsl_pool_running_calls(const struct jsl_pool *p, uint64_t *ret_oldest_us,
+			    uint64_t *ret_newest_us)
+{
+	if (jsl_list_empty(&p->running))
+		return false;
+	*ret_oldest_us = pool_call_of(p->running.next)->dispatched_us;
+	*ret_newest_us = pool_call_of(p->running.prev)->dispatched_us;
+	return true;
 }

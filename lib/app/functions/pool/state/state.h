@@ -234,6 +234,7 @@ struct jsl_pool {
 	struct jsl_map versions, owners_by_id;
 	struct jsl_list owners;
 	struct pool_queue_size waiting;
+	struct jsl_list running; /* calls, the oldest first */
 	bool cores_full, stopping;
 	uint64_t plan_us;
 
