@@ -450,6 +450,9 @@ enum jsl_rule {
 	JSL_RULE_W25_FITS,         /* an image evicts only if it will fit */
 	JSL_RULE_W25_ADAPT,        /* bursts of wakes get more free memory */
 	JSL_RULE_W20_SPREAD,       /* a release closes streams one by one */
+	JSL_RULE_W28_FREE,         /* a restored version evicts nothing */
+	JSL_RULE_W28_LAST,         /* it starts only on a free core */
+	JSL_RULE_W28_SLEEP,        /* a former sleeper hibernates at once */
 	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */
 	JSL_RULE_W8_HELD,          /* nor does it wait for one that drains */
 	JSL_RULE_W8_GUEST,         /* its instance may start in the reserve */

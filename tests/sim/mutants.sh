@@ -523,6 +523,10 @@ W25_SAVING|pool_sleep|0|a slow disk makes no save overdue
 W25_FITS|pool_sleep|0|an image evicts only if it will fit
 W25_ADAPT|pool_sleep|0|bursts of wakes get more free memory
 W20_SPREAD|pool_streams|0|a release closes streams one by one
+none|pool_restore|0|nothing
+W28_FREE|pool_restore|0|a restored version evicts nothing
+W28_LAST|pool_restore|0|it starts only on a free core
+W28_SLEEP|pool_restore|0|a former sleeper hibernates at once
 W8_CALLERS|pool_nested|0|a target evicts no busy caller
 W8_HELD|pool_nested|0|nor waits for one that drains
 W8_GUEST|functions|1|it may start in the reserve

@@ -39,6 +39,7 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool/start/capacity.c \
 	%D%/pool/start/demand.c \
 	%D%/pool/start/priority.c \
+	%D%/pool/start/restore.c \
 	%D%/pool/start/scheduler.c \
 	%D%/pool/start/start.h \
 	%D%/pool/state/instances.c \

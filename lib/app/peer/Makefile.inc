@@ -25,8 +25,11 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/log.c \
 	%D%/host/log_jobs.c \
 	%D%/host/machine.c %D%/host/machine.h \
+	%D%/host/memo_file.c %D%/host/memo_file.h \
 	%D%/host/metrics.c \
 	%D%/host/problems.c \
+	%D%/host/remember.c \
+	%D%/host/restore.c \
 	%D%/host/sleep.c \
 	%D%/host/transcript.c %D%/host/transcript.h \
 	%D%/host/versions.c \

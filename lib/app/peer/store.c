@@ -353,6 +353,8 @@ static int make_files(struct peer_store *p, const char *data_dir)
 		r = watch_disk(p);
 	if (r == 0)
 		r = host_open_logs(p->host, data_dir);
+	if (r == 0)
+		r = host_open_memos(p->host, data_dir);
 	if (r < 0)
 		return daemon_fail_start(p->owner->daemon->program, r,
 					 "cannot keep files in %s: %s", data_dir,

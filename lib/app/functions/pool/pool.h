@@ -394,6 +394,31 @@ void jsl_pool_saving(struct jsl_pool_instance *i);
 /** @i can neither sleep nor freeze. It gets the STOP that the HIBERNATE has replaced. */
 void jsl_pool_cannot_hibernate(struct jsl_pool *p, struct jsl_pool_instance *i);
 
+/* ---- restarts (W28) ---- */
+
+/** What a worker remembers of a version that has instances. */
+struct jsl_pool_memo {
+	uint64_t number;
+	uint64_t used_us; /* orders the memos; jsl_pool_restore() ignores it */
+	uint64_t peak_bytes, start_work_us; /* 0: unknown */
+	bool asleep;
+};
+
+/** The number of versions, and so the most memos. */
+size_t jsl_pool_versions(const struct jsl_pool *p);
+/**
+ * Fill @ret with the versions to start after a restart, the most recently used first, and
+ * return their number. A version that is only starting counts if @with_starting.
+ */
+size_t jsl_pool_memos(const struct jsl_pool *p, bool with_starting,
+		      struct jsl_pool_memo *ret);
+/**
+ * Start an instance of a described version when a core and the memory are free. Versions
+ * start in the order of these calls.
+ */
+void jsl_pool_restore(struct jsl_pool *p, uint64_t now_us,
+		      const struct jsl_pool_memo *memo);
+
 /* ---- the worker ---- */
 
 /** While the cores are full, only calls that wait for I/O get further instances (W3). */

@@ -139,15 +139,18 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		host__survey(h, now_us);
 	if (h->sample_us <= now_us)
 		sample(h, now_us);
+	host__schedule(h, host__restore(h, now_us));
 	host__schedule(h, host__drain(h, now_us));
 	host__act(h, now_us);
 	host__schedule(h, host__diagnose(h, now_us));
+	host__schedule(h, host__remember(h, now_us));
 }
 
 void host_leave(struct host *h)
 {
 	uint64_t now_us = jsl_now_us();
 
+	host__remember_last(h);
 	host__begin_drain(h, now_us);
 	host__schedule(h, now_us);
 }
@@ -288,6 +291,8 @@ void host_free(struct host *h)
 		return;
 	h->owner->on_change = NULL;
 	jsl_catalog_unobserve(&h->observer);
+	host__end_restore(h);
+	host__close_memos(h);
 	host__free_instances(h);
 	host__free_dump_requests(h);
 	diagnosis_deinit(&h->diagnosis);

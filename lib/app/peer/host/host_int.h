@@ -19,6 +19,7 @@
 #include "app/peer/host/diagnosis.h"
 #include "app/peer/host/host.h"
 #include "app/peer/host/machine.h"
+#include "app/peer/host/memo_file.h"
 #include "app/peer/host/transcript.h"
 #include "base/map.h"
 #include "base/util.h"
@@ -94,6 +95,15 @@ enum host_phase {
 	HOST_LEFT,
 };
 
+/** The remembered versions that the pool has not got yet (W28). */
+struct host_restore {
+	struct memo_list list; /* without memos when all are done */
+	size_t next;
+	uint64_t begin_us; /* 0: the catalog has not been complete yet */
+	uint64_t probed,
+		request_id; /* the last worker that was asked about the next one */
+};
+
 struct host {
 	struct daemon_node *owner;
 	struct jsl_peer *peer;
@@ -128,6 +138,9 @@ struct host {
 	uint64_t phase_end_us;
 	bool has_lingered;
 	struct jsl_map handovers; /* of drain.c */
+
+	struct host_restore restore;
+	struct host_remember *remember;
 
 	uint64_t active_us; /* the last call or start */
 	struct machine_ticks ticks;
@@ -243,6 +256,21 @@ void host__count_wake(struct host *h, uint64_t wake_us);
 /* problems.c */
 /** Report the problems of functions if that is due. Returns when to call this again. */
 uint64_t host__diagnose(struct host *h, uint64_t now_us);
+
+/* remember.c */
+/** Write the remembered versions if they have changed. Returns when to call this again.
+ */
+uint64_t host__remember(struct host *h, uint64_t now_us);
+/** The worker begins to stop. host__close_memos() writes what it has now. */
+void host__remember_last(struct host *h);
+void host__close_memos(struct host *h);
+
+/* restore.c */
+/** The catalog is complete. */
+void host__begin_restore(struct host *h, uint64_t now_us);
+/** Continue with the remembered versions. Returns when to call this again. */
+uint64_t host__restore(struct host *h, uint64_t now_us);
+void host__end_restore(struct host *h);
 
 /* sleep.c */
 void host__hibernate(const struct jsl_pool_action *a);

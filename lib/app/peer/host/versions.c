@@ -253,6 +253,7 @@ static void on_complete(void *arg)
 	struct host *h = arg;
 
 	jsl_pool_abort_orphans(h->pool);
+	host__begin_restore(h, jsl_now_us());
 	host__schedule(h, jsl_pool_deadline(h->pool));
 }
 

@@ -27,6 +27,7 @@ void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
 	jsl_pool__count(p);
 	jsl_pool__review_borrowers(p, now_us);
 	jsl_pool__enforce(p, now_us);
+	jsl_pool__review_restores(p, now_us);
 	jsl_pool__schedule(p, now_us);
 	jsl_map_foreach (it, &p->versions) {
 		struct jsl_pool_version *v = pool_version_of(it);

@@ -59,6 +59,11 @@ static enum pool_cost cost_of(const struct search *s, const struct jsl_pool_inst
 
 	if (pool_is(i, POOL_ASLEEP))
 		return POOL_CACHED;
+	if (pool_is_restored(i) && i->version->waiting.calls == 0 &&
+	    jsl_pool__minimum(s->pool, i->version) == 0)
+		return POOL_UNUSED;
+	if (pool_is(i, POOL_STARTING))
+		return POOL_IDLE;
 	jsl_list_foreach (it, &i->version->instances) {
 		const struct jsl_pool_instance *other = pool_instance_of(it);
 
@@ -94,24 +99,6 @@ static uint64_t turn_of(const struct search *s, const struct jsl_pool_instance *
 	return POOL_TURN_US;
 }
 
-static bool is_evictable(const struct search *s, const struct jsl_pool_instance *i,
-			 enum pool_cost cost)
-{
-	const struct jsl_pool_call *head;
-
-	if (cost <= POOL_LONG_IDLE)
-		return true;
-	if (!must_yield(s, i->version->owner))
-		return false;
-	if (s->claimant == NULL)
-		return true;
-	if (s->now_us - i->ready_us < turn_of(s, i) && !i->replaced)
-		return false;
-	head = pool_head(s->claimant);
-	return cost < POOL_LAST_BUSY || i->replaced ||
-	       (head != NULL && s->now_us - head->since_us >= POOL_TURN_US);
-}
-
 /*
  * Sleeping constructors must not hold all of the memory for start_ms. Their owner keeps
  * one instance, so that two owners cannot end each other's starts in turn.
@@ -124,6 +111,26 @@ static bool may_abort(const struct search *s, const struct jsl_pool_instance *i)
 	       s->now_us - i->started_us >= POOL_TURN_US &&
 	       o->usage.bytes - o->usage.leaving_bytes > i->bytes && must_yield(s, o) &&
 	       JSL_RULE(W8_STARTING);
+}
+
+static bool is_evictable(const struct search *s, const struct jsl_pool_instance *i,
+			 enum pool_cost cost)
+{
+	const struct jsl_pool_call *head;
+
+	if (cost <= POOL_LONG_IDLE)
+		return true;
+	if (pool_is(i, POOL_STARTING))
+		return may_abort(s, i);
+	if (!must_yield(s, i->version->owner))
+		return false;
+	if (s->claimant == NULL)
+		return true;
+	if (s->now_us - i->ready_us < turn_of(s, i) && !i->replaced)
+		return false;
+	head = pool_head(s->claimant);
+	return cost < POOL_LAST_BUSY || i->replaced ||
+	       (head != NULL && s->now_us - head->since_us >= POOL_TURN_US);
 }
 
 static bool is_eligible(const struct search *s, const struct jsl_pool_instance *i)
@@ -155,9 +162,8 @@ static struct jsl_pool_instance *find_victim(const struct search *s)
 
 			if (!is_eligible(s, i))
 				continue;
-			cost = pool_is(i, POOL_STARTING) ? POOL_IDLE : cost_of(s, i);
-			if (pool_is(i, POOL_STARTING) ? !may_abort(s, i)
-						      : !is_evictable(s, i, cost))
+			cost = cost_of(s, i);
+			if (!is_evictable(s, i, cost))
 				continue;
 			if (best == NULL || cost < least ||
 			    (cost == least && i->used_us < best->used_us)) {

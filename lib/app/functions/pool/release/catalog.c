@@ -134,8 +134,8 @@ void jsl_pool_remove(struct jsl_pool *p, uint64_t now_us, uint64_t number)
 
 static bool is_in_use(const struct jsl_pool *p, const struct jsl_pool_version *v)
 {
-	return v->waiting.calls > 0 || v->wanted > 0 || !jsl_list_empty(&v->instances) ||
-	       jsl_pool__minimum(p, v) > 0;
+	return v->waiting.calls > 0 || v->wanted > 0 || v->restore.is_due ||
+	       !jsl_list_empty(&v->instances) || jsl_pool__minimum(p, v) > 0;
 }
 
 /* When @v needs a FETCH if it is in use, or else a FORGET. */

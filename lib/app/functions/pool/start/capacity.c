@@ -178,6 +178,12 @@ static enum pool_attempt try_regular(struct pool_round *r, struct jsl_pool_versi
 	const struct jsl_pool *p = r->pool;
 	uint64_t used_bytes = p->usage.bytes + jsl_pool__overflow(p, p->extra.bytes);
 	uint64_t loan_bytes = jsl_min(bytes, p->opts.reserve_bytes / 2);
+	bool fits = used_bytes + r->promised_bytes + added_bytes(v, bytes) <=
+		    p->opts.memory_bytes;
+
+	if (need == NEED_RESTORE && JSL_RULE(W28_FREE))
+		return fits && !is_at_limit(v->owner) ? start(r, v, POOL_REGULAR, bytes)
+						      : ATTEMPT_BLOCKED;
 
 	if (is_at_limit(v->owner)) {
 		enum pool_attempt attempt = find_slot(r, v, need);
@@ -189,9 +195,7 @@ static enum pool_attempt try_regular(struct pool_round *r, struct jsl_pool_versi
 	if (should_borrow(p, v) && need != NEED_NESTED &&
 	    jsl_pool__may_borrow(p, v, loan_bytes))
 		return start(r, v, POOL_BORROWER, loan_bytes);
-	if (used_bytes + r->promised_bytes + added_bytes(v, bytes) >
-		    p->opts.memory_bytes &&
-	    JSL_RULE(W8_RESERVE))
+	if (!fits && JSL_RULE(W8_RESERVE))
 		return find_memory(r, v, need, bytes);
 	return start(r, v, POOL_REGULAR, bytes);
 }

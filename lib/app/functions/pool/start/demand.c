@@ -75,7 +75,7 @@ static enum pool_need demand_of(const struct jsl_pool *p, uint64_t now_us,
 	if (may_grow && pool_live(v) < jsl_pool__minimum(p, v) &&
 	    now_us >= v->crash_loop.until_us)
 		return NEED_MINIMUM;
-	return NEED_NONE;
+	return may_grow && v->restore.is_due ? NEED_RESTORE : NEED_NONE;
 }
 
 enum pool_need jsl_pool__need_of(struct jsl_pool *p, uint64_t now_us,

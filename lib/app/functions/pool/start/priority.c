@@ -31,7 +31,8 @@ enum handicap {
 	BACKGROUND = 30, /* no call depends on it */
 	SUSPECT = 60,	 /* it repeats a failed start, or has overrun */
 	LONG_START = 60,
-	EACH_CORE = 30, /* that its owner already has */
+	EACH_CORE = 30,	   /* that its owner already has */
+	RESTORE = 1000000, /* after all other starts */
 };
 
 uint64_t jsl_pool__expected_work(const struct jsl_pool_version *v)
@@ -107,11 +108,22 @@ static uint64_t urgency_handicap(const struct pool_start *s)
 	return s->need == NEED_CANDIDATE ? DEPLOYMENT : BACKGROUND;
 }
 
+/* W28. Those that have begun continue, and the others follow in their turns. */
+static int64_t restore_rank(const struct pool_start *s)
+{
+	uint64_t seconds =
+		RESTORE + urgency_handicap(s) + (s->instance == NULL ? NOT_RUNNING : 0);
+
+	return (int64_t)(seconds * POOL_SECOND_US + s->version->restore.turn);
+}
+
 int64_t jsl_pool__rank(uint64_t now_us, const struct pool_start *s)
 {
 	const struct pool_owner *o = s->version->owner;
 	uint64_t seconds = urgency_handicap(s), work_us = 0;
 
+	if (s->need == NEED_RESTORE && JSL_RULE(W28_LAST))
+		return restore_rank(s);
 	if (s->instance == NULL || s->instance->state != POOL_LAUNCHING)
 		seconds += NOT_RUNNING;
 	if (!is_short(s) && JSL_RULE(W3_SHORT))

@@ -45,6 +45,10 @@ void jsl_pool__sample_backlog(const struct jsl_pool *p, uint64_t now_us,
 enum pool_need jsl_pool__need_of(struct jsl_pool *p, uint64_t now_us,
 				 const struct jsl_pool_version *v);
 
+/* restore.c */
+/** Give up the versions that need no restoring any more, or cannot be restored. */
+void jsl_pool__review_restores(struct jsl_pool *p, uint64_t now_us);
+
 /* scheduler.c */
 /** Start and wake instances. */
 void jsl_pool__schedule(struct jsl_pool *p, uint64_t now_us);

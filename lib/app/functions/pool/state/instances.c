@@ -35,6 +35,7 @@ bool jsl_pool__start(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_versio
 	jsl_list_push_back(&p->orders, &i->action);
 	jsl_pool__recount(p, v);
 	v->backlog_us = 0;
+	v->restore.is_due = false;
 	return true;
 }
 
@@ -71,6 +72,9 @@ uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i)
 	uint64_t idle_us = v->gone ? 0 : v->settings.idle_ms * UINT64_C(1000);
 	bool is_impaired = pool_condition_of(i) != POOL_GOOD;
 
+	if (pool_is_restored(i) && v->restore.was_asleep && v->settings.hibernate &&
+	    i->measured && JSL_RULE(W28_SLEEP))
+		idle_us = 0;
 	if (i->replaced || (is_impaired && v->in_condition[POOL_GOOD] > 0))
 		idle_us = jsl_min(idle_us, POOL_GRACE_US);
 	if (i->replaced && (i->calls == 0 || is_impaired))

@@ -162,6 +162,12 @@ struct pool_overload {
 	uint64_t abandoned_us; /* when a client last left, or 0 */
 };
 
+/** A version that had an instance before the worker restarted (W28). */
+struct pool_restore {
+	uint32_t turn; /* from 1; 0: it is no such version */
+	bool is_due, was_asleep;
+};
+
 /** The state of a version that is a candidate. */
 struct pool_candidacy {
 	uint64_t target;
@@ -218,6 +224,7 @@ struct jsl_pool_version {
 	uint32_t short_calls; /* in a row; enough of them let calls go ahead */
 
 	struct pool_start next_start;
+	struct pool_restore restore;
 	/* By the last plan: why no further instance comes, or 0 if one does. */
 	enum jsl_pool_rejection obstacle;
 
@@ -237,6 +244,8 @@ struct jsl_pool {
 	struct jsl_list running; /* calls, the oldest first */
 	bool cores_full, stopping;
 	uint64_t plan_us;
+	uint32_t restore_turns;
+	uint64_t restore_end_us;
 
 	/* W25: the recent wakes that had to wait for memory, as of the last one. */
 	uint32_t late_wakes;
@@ -378,6 +387,12 @@ static inline bool pool_is_busy(const struct jsl_pool_instance *i)
 static inline bool pool_was_called(const struct jsl_pool_instance *i)
 {
 	return i->calls > 0 || pool_is_busy(i);
+}
+
+/** True if only the restart of the worker has asked for @i so far (W28). */
+static inline bool pool_is_restored(const struct jsl_pool_instance *i)
+{
+	return i->start.need == NEED_RESTORE && !pool_was_called(i) && !i->has_slept;
 }
 
 /** True if @i may be waiting for the answer to a nested call. */
