@@ -275,52 +275,53 @@ void worker_send_head(struct world *w, struct request *q)
 	q->head = q->answer;
 }
 
+static void carry_out(struct world *w, struct node *n, const struct jsl_pool_action *a)
+{
+	switch (a->kind) {
+	case JSL_POOL_RUN:
+		rules_dispatch(w, jsl_pool_arg(a->instance));
+		instance_run(w, jsl_pool_arg(a->instance),
+			     jsl_container_of(a->call, struct request, pooled));
+		break;
+	case JSL_POOL_REJECT:
+		reject(w, jsl_container_of(a->call, struct request, pooled),
+		       a->rejection);
+		break;
+	case JSL_POOL_FETCH:
+		after(w, between(w, MS, 20 * MS), n, on_code, &w->versions[a->number]);
+		break;
+	case JSL_POOL_START: instance_start(w, n, a); break;
+	case JSL_POOL_SUSPEND:
+	case JSL_POOL_RESUME:
+		start_set_suspended(w, jsl_pool_arg(a->instance),
+				    a->kind == JSL_POOL_SUSPEND);
+		break;
+	case JSL_POOL_SHED: streams_shed(w, jsl_pool_arg(a->instance), a->streams); break;
+	case JSL_POOL_CUT: streams_cut(w, jsl_pool_arg(a->instance)); break;
+	case JSL_POOL_STOP: instance_stop(w, n, a); break;
+	case JSL_POOL_REPORT:
+		rollout_of(w, a->number)->states[n->index] =
+			jsl_pool_report(n->pool, a->number).state;
+		break;
+	case JSL_POOL_HIBERNATE:
+		instance_hibernate(w, jsl_pool_arg(a->instance), a->image_bytes);
+		break;
+	case JSL_POOL_WAKE: instance_wake(w, jsl_pool_arg(a->instance)); break;
+	case JSL_POOL_FORGET:
+		if (jsl_pool_is_candidate(a->number))
+			break;
+		n->failed_us[a->number] = 0;
+		n->has_peak[a->number] = false;
+		break;
+	}
+}
+
 void worker_act(struct world *w, struct node *n)
 {
 	struct jsl_pool_action a;
 
-	while (w->failure[0] == '\0' && jsl_pool_next(n->pool, w->now_us, &a)) {
-		switch (a.kind) {
-		case JSL_POOL_RUN:
-			rules_dispatch(w, jsl_pool_arg(a.instance));
-			instance_run(w, jsl_pool_arg(a.instance),
-				     jsl_container_of(a.call, struct request, pooled));
-			break;
-		case JSL_POOL_REJECT:
-			reject(w, jsl_container_of(a.call, struct request, pooled),
-			       a.rejection);
-			break;
-		case JSL_POOL_FETCH:
-			after(w, between(w, MS, 20 * MS), n, on_code,
-			      &w->versions[a.number]);
-			break;
-		case JSL_POOL_START: instance_start(w, n, &a); break;
-		case JSL_POOL_SUSPEND:
-		case JSL_POOL_RESUME:
-			start_set_suspended(w, jsl_pool_arg(a.instance),
-					    a.kind == JSL_POOL_SUSPEND);
-			break;
-		case JSL_POOL_SHED:
-			streams_shed(w, jsl_pool_arg(a.instance), a.streams);
-			break;
-		case JSL_POOL_CUT: streams_cut(w, jsl_pool_arg(a.instance)); break;
-		case JSL_POOL_STOP: instance_stop(w, n, &a); break;
-		case JSL_POOL_REPORT:
-			rollout_of(w, a.number)->states[n->index] =
-				jsl_pool_report(n->pool, a.number).state;
-			break;
-		case JSL_POOL_HIBERNATE:
-			instance_hibernate(w, jsl_pool_arg(a.instance), a.image_bytes);
-			break;
-		case JSL_POOL_WAKE: instance_wake(w, jsl_pool_arg(a.instance)); break;
-		case JSL_POOL_FORGET:
-			if (jsl_pool_is_candidate(a.number))
-				break;
-			n->failed_us[a.number] = 0;
-			n->has_peak[a.number] = false;
-			break;
-		}
-	}
+	while (w->failure[0] == '\0' && jsl_pool_next(n->pool, w->now_us, &a))
+		carry_out(w, n, &a);
 }
 
 /* ---- leaving ---- */
