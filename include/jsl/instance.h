@@ -165,7 +165,7 @@ struct jsl_instance_opts {
 	uint32_t start_ms;
 	/**
 	 * Any number that stands for the owner. With control groups, the busy owners
-	 * share the CPU time of all instances by their shares.
+	 * share the CPU time of all instances and jobs by their shares.
 	 */
 	uint64_t owner;
 	uint64_t share; /**< The owner's weight among the owners; 0: 1. */

@@ -327,6 +327,14 @@ struct jsl_spec {
 	 * The job is ok even if there are no samples. Workers of 0.3 refuse this field.
 	 */
 	uint64_t only_samples;
+	/** The owner of a job, as in jsl_instance_opts.owner. An instance ignores it. */
+	uint64_t owner;
+	/**
+	 * The owner's weight while the job competes with instances for the CPU, as in
+	 * jsl_instance_opts.share. With 0, and on a worker of 0.4, the job has a fixed
+	 * weight. A jsl_peer replaces 0 with JSL_SERVICE_OTHERS_SHARE.
+	 */
+	uint64_t share;
 };
 
 /** The ways in which a job can end. */

@@ -12,6 +12,7 @@
 
 #include <jsl/err.h>
 #include <jsl/peer.h>
+#include <jsl/service.h>
 
 #include "base/format.h"
 #include "base/list.h"
@@ -123,7 +124,7 @@ static void done(void *arg, const struct jsl_result *result)
 }
 
 static int run(struct jsl_peer *p, const struct jsl_node_job_start *order,
-	       const struct jsl_spec *spec)
+	       struct jsl_spec *spec)
 {
 	struct running *it = calloc(1, sizeof(*it));
 	int r;
@@ -139,6 +140,8 @@ static int run(struct jsl_peer *p, const struct jsl_node_job_start *order,
 		free(it);
 		return r;
 	}
+	if (spec->share == 0)
+		spec->share = JSL_SERVICE_OTHERS_SHARE;
 	r = jsl_runner_run(p->runner, spec, done, it, &it->job);
 	if (r < 0)
 		remove_job(it);

@@ -27,7 +27,6 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/host/jdk_paths.c \
 	%D%/instance/call_frame.c %D%/instance/call_frame.h \
 	%D%/instance/calls.c %D%/instance/calls.h \
-	%D%/instance/cpu_share.c %D%/instance/cpu_share.h \
 	%D%/instance/dump.c %D%/instance/dump.h \
 	%D%/instance/health.c %D%/instance/health.h \
 	%D%/instance/instance.c %D%/instance/instance.h \
@@ -61,6 +60,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/jvm/command_java.c \
 	%D%/jvm/command_layout.c \
 	%D%/jvm/command_limits.c \
+	%D%/jvm/cpu_share.c %D%/jvm/cpu_share.h \
 	%D%/jvm/launch.c %D%/jvm/launch.h \
 	%D%/jvm/profile.c %D%/jvm/profile.h \
 	%D%/jvm/rules.c %D%/jvm/rules.h \

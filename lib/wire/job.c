@@ -214,6 +214,8 @@ static void grading_fill(Jsl__Pb__Spec *pb, struct grading *room,
 	pb->expected = bytes_fill(spec->expected);
 	pb->collect = texts_fill(room->collect, spec->collect, spec->n_collect);
 	pb->n_collect = spec->n_collect;
+	pb->owner = spec->owner;
+	pb->share = spec->share;
 	pb->collect_owner = spec->collect_owner;
 }
 
@@ -418,6 +420,8 @@ static void grading_read(Jsl__Pb__Spec *pb, struct jsl_spec *spec)
 	spec->expected = bytes_read(pb->expected);
 	spec->collect = (const char *const *)pb->collect;
 	spec->n_collect = pb->n_collect;
+	spec->owner = pb->owner;
+	spec->share = pb->share;
 	spec->collect_owner = pb->collect_owner;
 }
 

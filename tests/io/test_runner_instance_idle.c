@@ -237,6 +237,33 @@ START_TEST(w8_owners_share_the_cpu_by_their_shares)
 }
 END_TEST
 
+START_TEST(w8_a_start_adds_weight_until_it_is_suspended)
+{
+	struct instance busy = {0}, starting = {0};
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+	struct answer a;
+	struct fixture f;
+
+	opts.cgroup = JSL_CGROUP_AUTO;
+	opts.limits.wall_ms = 1000000;
+	if (!fixture_init_opts(&f, &opts))
+		return;
+	f.runner->host.applications.processors = 4;
+	instance_start(&busy, &f, spinner);
+	send_get(&busy, "/hang", &a);
+	instance_begin(&starting, &f,
+		       HANDLER_WITH("H() throws Exception { Thread.sleep(1000000); }",
+				    "Thread.sleep(0);"));
+	wait_until_running(&f, 2);
+	expect_weight(&starting, (768 + 2048) / 2);
+	expect_weight(&busy, (768 + 2048) / 2);
+	jsl_instance_suspend_start(starting.i);
+	expect_weight(&busy, 768);
+	jsl_instance_free(starting.i);
+	instance_deinit(&busy);
+}
+END_TEST
+
 /* Otherwise an owner could collect a whole weight with each of its instances. */
 START_TEST(w8_idle_instances_that_are_not_frozen_share_the_cpu)
 {
@@ -274,5 +301,6 @@ SUITE_MAIN("runner instance idle", w7_an_idle_instance_is_frozen,
 	   w7_an_idle_instance_is_frozen_without_a_sandbox,
 	   w7_child_processes_freeze_and_end_with_their_instance,
 	   w5_a_call_that_a_killed_jvm_never_read_is_given_back,
+	   w8_a_start_adds_weight_until_it_is_suspended,
 	   w8_owners_share_the_cpu_by_their_shares,
 	   w8_idle_instances_that_are_not_frozen_share_the_cpu)

@@ -359,7 +359,9 @@ START_TEST(fields_for_grading_come_out_as_they_went_in)
 			      .expected = {"42", 2},
 			      .collect = destinations,
 			      .n_collect = 2,
-			      .collect_owner = 9};
+			      .collect_owner = 9,
+			      .owner = 7,
+			      .share = 3};
 	uint8_t first;
 	struct jsl_spec *out = through_the_wire(&in, &first);
 	struct jsl_blob *payload;
@@ -373,6 +375,7 @@ START_TEST(fields_for_grading_come_out_as_they_went_in)
 	ck_assert_mem_eq(out->expected.data, "42", 2);
 	ck_assert_str_eq(out->collect[1], "b:2");
 	ck_assert_uint_eq(out->collect_owner, 9);
+	ck_assert(out->owner == 7 && out->share == 3);
 	jsl_spec_free(out);
 	in.expected_file = stored;
 	ck_assert_int_eq(jsl_spec_encode(&payload, &in), -EINVAL);

@@ -48,10 +48,10 @@ struct box_opts {
 void box_send(const struct jsl_box_message *m);
 
 /**
- * Receive a message of the runner without waiting. @ret_fds gets its descriptors (given),
- * and -1 for each that is missing. Returns as recv() does.
+ * Receive a message of the runner without waiting. *@ret_fd is its descriptor (given),
+ * or -1. Returns as recv() does.
  */
-ssize_t box_receive(struct jsl_box_message *ret_m, int ret_fds[JSL_BOX_SERVE_FDS]);
+ssize_t box_receive(struct jsl_box_message *ret_m, int *ret_fd);
 
 /** Report that @layer failed, and exit. */
 void box_die(const char *layer, int err) __attribute__((noreturn));
@@ -236,9 +236,11 @@ struct box_instance {
 	uint64_t frozen_cpu_us, seen_cpu_us; /* at the freeze, and at the last look */
 };
 
-/** Make the box an instance. @fds are those of SERVE (taken). */
-void box_instance_init(struct box_instance *in, pid_t java, const int *fds,
-		       uint32_t cpu_ms);
+/** Move @java into the control group of @procs (taken). */
+void box_join_group(int procs, pid_t java);
+
+/** Make the box an instance. @gauges is the descriptor of SERVE (taken). */
+void box_instance_init(struct box_instance *in, int gauges, uint32_t cpu_ms);
 void box_instance_freeze(struct box_instance *in, const struct box_opts *o, pid_t java);
 void box_instance_thaw(struct box_instance *in, const struct box_opts *o, pid_t java);
 void box_instance_gauge_memory(struct box_instance *in, const struct box_opts *o,

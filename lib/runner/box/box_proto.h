@@ -87,8 +87,9 @@ enum jsl_box_type {
 	JSL_BOX_REST,	       /* the job has ended; the JVM waits for the next one */
 	JSL_BOX_KILL,	       /* end the JVM, then report as usual */
 	JSL_BOX_WRITE_CLASSES, /* from JSL_BOX_FD_CLASSES; the answer is WRITTEN */
-	JSL_BOX_SERVE,	       /* as GO, for an instance; it has the descriptors below */
-	JSL_BOX_TRY_START,     /* after GO: the job is a start; it has SERVE_GAUGES */
+	JSL_BOX_SERVE,	       /* as GO, for an instance; it has the file of the gauges */
+	JSL_BOX_TRY_START,     /* after GO: the job is a start; it has the same file */
+	JSL_BOX_JOIN,	       /* it has cgroup.procs of a group that java shall join */
 	JSL_BOX_FREEZE,	       /* stop all processes of the instance */
 	JSL_BOX_THAW,	       /* let them go on */
 	JSL_BOX_DUMP_THREADS,  /* java prints its threads to stdout */
@@ -109,13 +110,6 @@ enum jsl_box_type {
 	JSL_BOX_DROPPED,       /* the memory is free, and the twin has exited */
 	JSL_BOX_RESUMED,
 	JSL_BOX_EXITED /* the last message; it has a descriptor for each FOUND_FILE */
-};
-
-/* The descriptors that come with SERVE. */
-enum {
-	JSL_BOX_SERVE_GAUGES, /* a file in memory with struct jsl_box_gauges */
-	JSL_BOX_SERVE_GROUP,  /* optional: cgroup.procs of a group that java shall join */
-	JSL_BOX_SERVE_FDS
 };
 
 /* The descriptors that come with SUSPENDED: these files of java in /proc. */

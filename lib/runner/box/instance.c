@@ -29,7 +29,7 @@ enum {
 };
 
 /** The write may take many milliseconds, which is why the runner leaves it to us. */
-static void join_group(int procs, pid_t java)
+void box_join_group(int procs, pid_t java)
 {
 	if (dprintf(procs, "%d", (int)java) < 0 && errno != ESRCH)
 		box_die("control group", errno);
@@ -47,13 +47,10 @@ struct jsl_box_gauges *box_map_gauges(int fd)
 	return page;
 }
 
-void box_instance_init(struct box_instance *in, pid_t java, const int *fds,
-		       uint32_t cpu_ms)
+void box_instance_init(struct box_instance *in, int gauges, uint32_t cpu_ms)
 {
-	*in = (struct box_instance){.gauges = box_map_gauges(fds[JSL_BOX_SERVE_GAUGES]),
+	*in = (struct box_instance){.gauges = box_map_gauges(gauges),
 				    .cpu_limit_us = (uint64_t)cpu_ms * 1000};
-	if (fds[JSL_BOX_SERVE_GROUP] >= 0)
-		join_group(fds[JSL_BOX_SERVE_GROUP], java);
 }
 
 static void signal_all(const struct box_opts *o, pid_t java, int sig)

@@ -301,7 +301,7 @@ static bool is_sampled(const struct box *b)
 	return b->demand.gauges != NULL && b->instance.frozen_look_ms == 0;
 }
 
-static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
+static void obey(struct box *b, const struct jsl_box_message *m, int fd)
 {
 	switch (m->type) {
 	case JSL_BOX_WRITE_CLASSES:
@@ -314,12 +314,12 @@ static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 		break;
 	case JSL_BOX_SERVE:
 		take_over(b, 0); /* W6: no limit for its whole life */
-		box_instance_init(&b->instance, b->java, fds, m->cpu_ms);
+		box_instance_init(&b->instance, fd, m->cpu_ms);
+		box_instance_gauge_memory(&b->instance, &b->opts, b->java);
 		begin_start(b, b->instance.gauges);
 		break;
-	case JSL_BOX_TRY_START:
-		begin_start(b, box_map_gauges(fds[JSL_BOX_SERVE_GAUGES]));
-		break;
+	case JSL_BOX_TRY_START: begin_start(b, box_map_gauges(fd)); break;
+	case JSL_BOX_JOIN: box_join_group(fd, b->java); break;
 	case JSL_BOX_FREEZE:
 		if (b->sleep.phase == BOX_AWAKE)
 			box_instance_freeze(&b->instance, &b->opts, b->java);
@@ -332,9 +332,9 @@ static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 		break;
 	case JSL_BOX_SUSPEND:
 	case JSL_BOX_DROP:
-	case JSL_BOX_RESUME: obey_hibernation(b, m->type, fds[0]); break;
+	case JSL_BOX_RESUME: obey_hibernation(b, m->type, fd); break;
 	case JSL_BOX_DUMP_THREADS: signal_java(b, SIGQUIT); break;
-	case JSL_BOX_COLLECT: b->names = fds[0]; break;
+	case JSL_BOX_COLLECT: b->names = fd; break;
 	case JSL_BOX_WATCHER: box_watchers_resume(&b->watchers, m->err == 0); break;
 	case JSL_BOX_REST: b->in_job = false; break;
 	case JSL_BOX_KILL: kill_java(b); break;
@@ -345,13 +345,13 @@ static void obey(struct box *b, const struct jsl_box_message *m, const int *fds)
 static void read_control(struct box *b)
 {
 	struct jsl_box_message m;
-	int fds[JSL_BOX_SERVE_FDS];
-	ssize_t n = box_receive(&m, fds);
+	int fd;
+	ssize_t n = box_receive(&m, &fd);
 
 	if (n < 0 && (errno == EAGAIN || errno == EINTR))
 		return;
 	if (n == sizeof(m))
-		obey(b, &m, fds);
+		obey(b, &m, fd);
 	else
 		kill_java(b); /* the runner has gone */
 	if (n <= 0)
@@ -397,7 +397,8 @@ static bool has_too_many_sockets(const struct box *b)
 {
 	uint64_t n;
 
-	return b->opts.sockets && box_count_sockets(&n) && n > b->used.sockets_max;
+	return b->opts.sockets && b->limits_fixed && box_count_sockets(&n) &&
+	       n > b->used.sockets_max;
 }
 
 static void watch_application(struct box *b, uint64_t threads, uint64_t cpu_us)

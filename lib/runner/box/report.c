@@ -15,24 +15,23 @@ void box_send(const struct jsl_box_message *m)
 	(void)jsl_box_send(JSL_BOX_FD_CONTROL, m, NULL, 0, 0);
 }
 
-ssize_t box_receive(struct jsl_box_message *ret_m, int ret_fds[JSL_BOX_SERVE_FDS])
+ssize_t box_receive(struct jsl_box_message *ret_m, int *ret_fd)
 {
 	union {
 		struct cmsghdr align;
-		char buf[CMSG_SPACE(JSL_BOX_SERVE_FDS * sizeof(int))];
+		char buf[CMSG_SPACE(sizeof(int))];
 	} control;
 	struct iovec iov = {ret_m, sizeof(*ret_m)};
 	struct msghdr msg = {.msg_iov = &iov,
 			     .msg_iovlen = 1,
 			     .msg_control = control.buf,
-			     .msg_controllen = CMSG_LEN(JSL_BOX_SERVE_FDS * sizeof(int))};
+			     .msg_controllen = CMSG_LEN(sizeof(int))};
 	ssize_t n = recvmsg(JSL_BOX_FD_CONTROL, &msg, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
 	const struct cmsghdr *c = n > 0 ? CMSG_FIRSTHDR(&msg) : NULL;
 
-	for (int i = 0; i < JSL_BOX_SERVE_FDS; i++)
-		ret_fds[i] = -1;
+	*ret_fd = -1;
 	if (c != NULL && c->cmsg_level == SOL_SOCKET && c->cmsg_type == SCM_RIGHTS)
-		memcpy(ret_fds, CMSG_DATA(c), c->cmsg_len - CMSG_LEN(0));
+		memcpy(ret_fd, CMSG_DATA(c), c->cmsg_len - CMSG_LEN(0));
 	return n;
 }
 

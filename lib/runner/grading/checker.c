@@ -316,6 +316,8 @@ int jsl_runner__checker_attach(struct jsl_runner_job *job, const struct jsl_spec
 	c->program = job;
 	c->only_checks = spec->compile_only != 0;
 	make_spec(c, &d, spec);
+	d.spec.owner = spec->owner;
+	d.spec.share = spec->share;
 	err = jsl_runner__job_new(&c->job, job->jobs, &checker_type, &d.spec);
 	if (err == 0 && c->only_checks)
 		err = ask_for_check(c->job);

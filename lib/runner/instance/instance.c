@@ -412,7 +412,7 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 					   &i->gauges);
 	if (err != 0)
 		return err;
-	jsl_runner__cpu_share_join(&i->cpu, &i->set->shares, i->vm, i->opts.owner,
+	jsl_runner__cpu_share_join(&i->cpu, &job->jobs->shares, i->vm, i->opts.owner,
 				   i->opts.share);
 	jsl_runner__start_begin(i, instance_now_us());
 	return 0;
@@ -734,14 +734,12 @@ void jsl_runner__instances_init(struct jsl_runner__instances *set,
 	set->jobs = jobs;
 	set->images = images;
 	jsl_list_init(&set->all);
-	jsl_runner__cpu_shares_init(&set->shares, jobs->host);
 }
 
 void jsl_runner__instances_deinit(struct jsl_runner__instances *set)
 {
 	jsl_list_foreach_safe (it, &set->all)
 		detach(jsl_container_of(it, struct jsl_instance, link));
-	jsl_runner__cpu_shares_deinit(&set->shares);
 }
 
 void jsl_instance_free(struct jsl_instance *i)

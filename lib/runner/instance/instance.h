@@ -7,14 +7,12 @@
 #include <jsl/instance.h>
 
 #include "runner/files/image.h"
-#include "runner/instance/cpu_share.h"
 #include "runner/job/job.h"
 
 struct jsl_runner__instances {
 	struct jsl_runner__jobs *jobs;
 	struct jsl_runner__images *images;
 	struct jsl_list all;
-	struct jsl_runner__cpu_shares shares;
 };
 
 void jsl_runner__instances_init(struct jsl_runner__instances *set,

@@ -65,7 +65,7 @@ static void go_idle(struct jsl_instance *i)
 
 static void activate(struct jsl_instance *i)
 {
-	if (i->cpu.activity == JSL_CPU_ACTIVE)
+	if (i->cpu.activity == JSL_CPU_ACTIVE || i->state == STARTING)
 		return;
 	if (i->cpu.activity == JSL_CPU_FROZEN)
 		jsl_runner__vm_tell(i->vm, JSL_BOX_THAW, 0);
@@ -93,7 +93,7 @@ void jsl_runner__life_started(struct jsl_instance *i, uint64_t now)
 	i->health =
 		(struct jsl_runner__health){0}; /* a successor would start no better */
 	jsl_runner__life_enter(i, READY);
-	activate(i); /* its readiness may have crossed a suspension */
+	activate(i); /* this also ends a suspension that came too late */
 	i->ready_due = true;
 	jsl_runner__job_unschedule(i->job);
 	jsl_runner__life_rest(i, now);

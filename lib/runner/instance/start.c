@@ -43,7 +43,7 @@ static void apply_suspension(struct jsl_instance *i)
 
 	jsl_runner__vm_tell(i->vm, is_suspended ? JSL_BOX_FREEZE : JSL_BOX_THAW, 0);
 	jsl_runner__cpu_share_set(&i->cpu,
-				  is_suspended ? JSL_CPU_FROZEN : JSL_CPU_ACTIVE);
+				  is_suspended ? JSL_CPU_FROZEN : JSL_CPU_STARTING);
 }
 
 void jsl_runner__start_begin(struct jsl_instance *i, uint64_t now)
@@ -52,6 +52,8 @@ void jsl_runner__start_begin(struct jsl_instance *i, uint64_t now)
 	i->start.clock.before_us = 0;
 	if (i->start.clock.is_suspended)
 		apply_suspension(i);
+	else
+		jsl_runner__cpu_share_set(&i->cpu, JSL_CPU_STARTING);
 	jsl_runner__life_settle(i, now);
 }
 

@@ -394,6 +394,7 @@ void jsl_runner__jobs_init(struct jsl_runner__jobs *jobs, struct jsl_runner__poo
 					  .dirs = bundles->dirs,
 					  .feeds = bundles->feeds};
 	jsl_runner__classes_init(&jobs->classes, class_cache_bytes);
+	jsl_runner__cpu_shares_init(&jobs->shares, jobs->host);
 	jsl_list_init(&jobs->waiting);
 	jsl_list_init(&jobs->active);
 	jsl_list_init(&jobs->finished);
@@ -413,5 +414,6 @@ void jsl_runner__jobs_deinit(struct jsl_runner__jobs *jobs)
 	free_all(&jobs->waiting);
 	free_all(&jobs->active);
 	free_all(&jobs->finished);
+	jsl_runner__cpu_shares_deinit(&jobs->shares);
 	jsl_runner__classes_deinit(&jobs->classes);
 }

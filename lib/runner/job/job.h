@@ -17,6 +17,7 @@
 #include "runner/files/upload.h"
 #include "runner/job/classes.h"
 #include "runner/job/live.h"
+#include "runner/jvm/cpu_share.h"
 #include "runner/jvm/launch.h"
 #include "runner/network/sockets.h"
 #include "runner/pool/pool.h"
@@ -67,8 +68,9 @@ struct jsl_runner__attempt {
 	struct jsl_runner__pooled *pooled;
 	struct jsl_runner__vm *vm;
 	struct jsl_runner__facts facts;
-	struct jsl_box_gauges *gauges; /* only with try_start */
-	uint32_t diagnosed;	       /* one bit for each note of diagnosis.c */
+	struct jsl_box_gauges *gauges;	  /* only with try_start */
+	struct jsl_runner__cpu_share cpu; /* of a program */
+	uint32_t diagnosed;		  /* one bit for each note of diagnosis.c */
 	struct jsl_runner__mask_cursor cursors[JSL_STREAMS];
 	struct evbuffer *printed[JSL_STREAMS]; /* the output that the result will have */
 	struct jsl_runner__feed *input; /* the rest of standard input; NULL: none */
@@ -83,6 +85,7 @@ struct jsl_runner_job {
 	struct jsl_limits limits;	   /* of this job */
 	uint32_t stack_mb;		   /* of each thread */
 	const struct jsl_runner__jdk *jdk; /* NULL: the default JDK */
+	uint64_t owner, share;		   /* see jsl_spec */
 	jsl_runner_done_fn done;
 	void *arg;
 	struct jsl_runner__attempt attempt;
@@ -144,6 +147,7 @@ struct jsl_runner__jobs {
 	struct jsl_runner__tempdirs *dirs;
 	struct jsl_runner__feeds *feeds;
 	struct jsl_runner__classes classes;
+	struct jsl_runner__cpu_shares shares;
 	struct jsl_list waiting, active, finished;
 	uint32_t n_active; /* jobs that have a slot */
 	bool lost;	   /* a JVM was killed from outside during a job */

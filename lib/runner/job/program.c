@@ -178,6 +178,7 @@ static void on_release(void *arg)
 {
 	struct jsl_runner_job *job = arg;
 
+	jsl_runner__cpu_share_leave(&job->attempt.cpu);
 	jsl_runner__gauges_unmap(&job->attempt.gauges);
 }
 
@@ -218,6 +219,17 @@ static int ask_for_files(struct jsl_runner_job *job)
 	return names < 0 ? names : jsl_runner__vm_send(job->attempt.vm, &m, &names, 1);
 }
 
+static void share_cpu(struct jsl_runner_job *job)
+{
+	struct jsl_runner__attempt *a = &job->attempt;
+
+	if (job->share == 0)
+		return;
+	jsl_runner__cpu_share_join(&a->cpu, &job->jobs->shares, a->vm, job->owner,
+				   job->share);
+	jsl_runner__cpu_share_set(&a->cpu, JSL_CPU_JOB);
+}
+
 int jsl_runner__program_start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 {
 	int err = jsl_runner__run_begin(job, jvm, &program_ops, job);
@@ -236,6 +248,7 @@ int jsl_runner__program_start(struct jsl_runner_job *job, struct jsl_runner__poo
 	err = jsl_runner__vm_install(jvm->vm, job->concurrency);
 	if (err != 0)
 		return err;
+	share_cpu(job);
 	jsl_runner__vm_go(jvm->vm, job->limits.wall_ms, job->limits.cpu_ms);
 	if (job->try_start && !job->checks)
 		return jsl_runner__vm_try_start(jvm->vm, &job->attempt.gauges);

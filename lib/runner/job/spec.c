@@ -364,6 +364,13 @@ static int copy_spec(struct jsl_runner_job *job, const struct jsl_spec *spec)
 	return err;
 }
 
+static void choose_steps(struct jsl_runner_job *job, const struct jsl_spec *spec)
+{
+	job->checks = spec->compile_only != 0 && spec->archive != NULL;
+	job->compile_only = spec->compile_only != 0 && !job->checks;
+	job->has_sources = spec->n_sources > 0 || spec->n_support > 0;
+}
+
 static void choose_limits(struct jsl_runner_job *job, const struct jsl_spec *spec)
 {
 	const struct jsl_runner__host *host = job->host;
@@ -429,10 +436,10 @@ int jsl_runner__job_make(struct jsl_runner_job **ret_job, struct jsl_runner__job
 	job->host = jobs->host;
 	job->type = type;
 	job->jdk = jdk;
+	job->owner = spec->owner;
+	job->share = spec->share;
 	job->disk_failures_before = jobs->host->stats.disk_failures;
-	job->checks = spec->compile_only != 0 && spec->archive != NULL;
-	job->compile_only = spec->compile_only != 0 && !job->checks;
-	job->has_sources = spec->n_sources > 0 || spec->n_support > 0;
+	choose_steps(job, spec);
 	jsl_list_init(&job->link);
 	choose_limits(job, spec);
 	job->result.value.message = job->result.value.detail = "";

@@ -29,14 +29,20 @@ static int map_gauges(struct jsl_box_gauges **ret_gauges, int fd)
 }
 
 /** The CPU controller is left alone until the first JVM needs it. */
-static int prepare_cpu_group(struct jsl_runner__vm *vm)
+static int join_cpu_group(struct jsl_runner__vm *vm)
 {
+	const struct jsl_box_message m = {.type = JSL_BOX_JOIN};
 	struct jsl_runner__host *host = vm->host;
+	int err;
 
 	if (!host->cpu_claimed)
 		jsl_runner__cgroups_claim_cpu(&host->groups, &host->cpu_groups);
 	host->cpu_claimed = true;
-	return jsl_runner__cgroup_init(&vm->cpu_group, &host->cpu_groups, 0, 0);
+	err = jsl_runner__cgroup_init(&vm->cpu_group, &host->cpu_groups, 0, 0);
+	if (vm->cpu_group.n_procs > 0)
+		err = jsl_runner__vm_send(vm, &m, vm->cpu_group.procs, 1);
+	jsl_runner__cgroup_close(&vm->cpu_group);
+	return err;
 }
 
 int jsl_runner__vm_install(struct jsl_runner__vm *vm, uint32_t concurrency)
@@ -55,27 +61,24 @@ static int send_gauges(struct jsl_runner__vm *vm, uint32_t type, uint32_t cpu_ms
 		       struct jsl_box_gauges **gauges)
 {
 	const struct jsl_box_message m = {.type = type, .cpu_ms = cpu_ms};
-	const struct jsl_runner__cgroup *group = &vm->cpu_group;
 	jsl_autoclose int fd =
 		memfd_create("jsl-gauges", MFD_CLOEXEC | MFD_ALLOW_SEALING);
-	const int fds[] = {
-		[JSL_BOX_SERVE_GAUGES] = fd, [JSL_BOX_SERVE_GROUP] = group->procs[0]};
 	int err = map_gauges(gauges, fd);
 
-	return err != 0 ? err : jsl_runner__vm_send(vm, &m, fds, 1 + group->n_procs);
+	return err != 0 ? err : jsl_runner__vm_send(vm, &m, &fd, 1);
 }
 
 int jsl_runner__vm_serve(struct jsl_runner__vm *vm, uint32_t concurrency, uint32_t cpu_ms,
 			 struct jsl_box_gauges **gauges)
 {
-	int err = prepare_cpu_group(vm);
+	int err = send_gauges(vm, JSL_BOX_SERVE, cpu_ms, gauges);
 
-	/* The classes come first, so that they load while java changes groups. */
+	/* The gauges are set before any code runs, and classes load while java changes
+	 * groups. */
 	if (err == 0)
 		err = jsl_runner__vm_install(vm, concurrency);
 	if (err == 0)
-		err = send_gauges(vm, JSL_BOX_SERVE, cpu_ms, gauges);
-	jsl_runner__cgroup_close(&vm->cpu_group);
+		err = join_cpu_group(vm);
 	if (err == 0)
 		jsl_runner__vm_set_priority(vm, JSL_PRIORITY_WEIGHTED);
 	return err;
@@ -95,6 +98,8 @@ void jsl_runner__gauges_unmap(struct jsl_box_gauges **gauges)
 
 void jsl_runner__vm_set_weight(struct jsl_runner__vm *vm, uint32_t weight)
 {
+	if (vm->cpu_group.number == 0) /* most jobs never need one */
+		(void)join_cpu_group(vm);
 	jsl_runner__cgroup_set_weight(&vm->group, &vm->host->groups, weight);
 	jsl_runner__cgroup_set_weight(&vm->cpu_group, &vm->host->cpu_groups, weight);
 }

@@ -29,7 +29,7 @@ int jsl_runner__vm_try_start(struct jsl_runner__vm *vm, struct jsl_box_gauges **
 /** Unmap *@gauges, which may be NULL, and set it to NULL. */
 void jsl_runner__gauges_unmap(struct jsl_box_gauges **gauges);
 
-/** Set the CPU weight of a serving JVM, if control groups allow that. */
+/** Set the CPU weight of a run JVM, if control groups allow that. */
 void jsl_runner__vm_set_weight(struct jsl_runner__vm *vm, uint32_t weight);
 
 #endif

@@ -529,12 +529,14 @@ int jsl_runner__cgroup_set_pids(const struct jsl_runner__cgroup *c,
 void jsl_runner__cgroup_set_weight(const struct jsl_runner__cgroup *c,
 				   const struct jsl_runner__cgroups *g, uint32_t weight)
 {
-	enum { V2_USUAL = 100, V2_MIN = 1, V1_MIN = 2 };
+	enum { V2_USUAL = 100, V2_MIN = 1, V2_MAX = 10000, V1_MIN = 2 };
 	uint64_t value =
 		g->v2 ? jsl_max(weight * V2_USUAL / JSL_RUNNER__CGROUP_WEIGHT, V2_MIN)
 		      : jsl_max(weight, V1_MIN);
 	char dir[DIR_SIZE];
 
+	if (g->v2)
+		value = jsl_min(value, V2_MAX);
 	for (size_t i = 0; c->number != 0 && i < g->n_parents; i++) {
 		if (!g->parents[i].cpu)
 			continue;

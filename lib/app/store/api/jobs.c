@@ -260,6 +260,8 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	Store__Job *copy;
 	int r;
 
+	d->plan.owner = a->owner;
+	d->plan.share = a->share;
 	r = jsl_plan_payload(&d->plan, NULL, &d->limits, d->mode, &payload);
 	if (r < 0) {
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,

@@ -195,6 +195,8 @@ static bool plan_of(struct jsl_store *s, struct jsl_store_task *t,
 	jsl_plan_init_in(ret_plan, &s->state, t->request, t->stored->function);
 	jsl_grant_job(ret_plan, t->request, t->job, t->stored->function);
 	jsl_plan_collect(ret_plan, t->job);
+	ret_plan->owner = t->account->owner;
+	ret_plan->share = t->account->share;
 	ret_plan->scheduled_ms = t->job->scheduled;
 	return true;
 }

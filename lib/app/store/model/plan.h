@@ -29,6 +29,7 @@ struct jsl_plan {
 	uint32_t format; /* of the version that runs, or that a deployment will create */
 	const Store__Texts *collect; /* see jsl_plan_collect() */
 	uint64_t collect_owner;
+	uint64_t owner, share; /* of the API key whose slot the run takes */
 	uint64_t scheduled_ms; /* see jsl_spec.scheduled_ms */
 };
 

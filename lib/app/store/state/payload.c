@@ -235,6 +235,8 @@ static void add_application(struct jsl_spec *spec, const struct jsl_plan *p,
 {
 	const Store__Request *r = &p->request;
 
+	if (!p->application)
+		return;
 	spec->application = true;
 	spec->lambda_layout = p->format >= JSL_STORE_FORMAT_0_4;
 	spec->archive_mb = limits->archive_mb;
@@ -251,11 +253,17 @@ static void add_application(struct jsl_spec *spec, const struct jsl_plan *p,
 	}
 }
 
-static void add_collect(struct jsl_spec *spec, const struct jsl_plan *p)
+static void add_accounts(struct jsl_spec *spec, const struct jsl_plan *p)
 {
+	spec->owner = p->owner;
+	spec->share = p->share;
 	/* The runner also charges the file watchers of an application to this owner. */
 	if (p->collect != NULL || p->application)
 		spec->collect_owner = p->collect_owner;
+}
+
+static void add_collect(struct jsl_spec *spec, const struct jsl_plan *p)
+{
 	if (p->collect == NULL)
 		return;
 	spec->collect = (const char *const *)p->collect->of;
@@ -292,8 +300,8 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 	add_code(&d, r);
 	add_case(&d, r, c != NULL ? c : &plain);
 	add_handler(&d.spec, p);
-	if (p->application)
-		add_application(&d.spec, p, limits);
+	add_application(&d.spec, p, limits);
+	add_accounts(&d.spec, p);
 	add_collect(&d.spec, p);
 	if (uses_checker(r, mode))
 		add_checker(&d, r->checker, c);

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The CPU weights of instances; see cpu_share.h. */
+/* The CPU weights of instances and jobs; see cpu_share.h. */
 
 #include "config.h"
 
 #include "base/util.h"
-#include "runner/instance/cpu_share.h"
+#include "runner/jvm/cpu_share.h"
 #include "runner/jvm/vm_serve.h"
 
 enum {
-	ACTIVE_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT * 3 / 4,
+	JOB_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT,
+	START_THREADS = 2, /* main and the JIT compiler; each weighs as much as a job */
+	ACTIVE_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT * 3 / 4, /* of all active instances */
 	IDLE_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT / 4,
 	REWEIGH_MS = 50 /* keeps the control groups out of the way of a call */
 };
@@ -18,19 +20,20 @@ static struct jsl_runner__cpu_share *member(const struct jsl_list *link)
 	return jsl_container_of(link, struct jsl_runner__cpu_share, link);
 }
 
-static bool competes(const struct jsl_runner__cpu_share *s,
-		     enum jsl_runner__activity activity)
+/** True if @s divides the weight of the idle members, or else that of the busy ones. */
+static bool competes(const struct jsl_runner__cpu_share *s, bool is_idle)
 {
-	return s->activity == activity && s->vm->state == JSL_VM_ALIVE;
+	return (s->activity == JSL_CPU_IDLE) == is_idle &&
+	       s->activity != JSL_CPU_FROZEN && s->vm->state == JSL_VM_ALIVE;
 }
 
-/** Count the instances that divide a share with @s, including @s itself. */
-static uint32_t count_siblings(const struct jsl_runner__cpu_share *s)
+/** Count the members that divide a share with @s, including @s itself. */
+static uint32_t count_siblings(const struct jsl_runner__cpu_share *s, bool is_idle)
 {
 	uint32_t n = 0;
 
 	jsl_list_foreach (it, &s->all->members)
-		n += competes(member(it), s->activity) && member(it)->tenant == s->tenant;
+		n += competes(member(it), is_idle) && member(it)->tenant == s->tenant;
 	return n;
 }
 
@@ -42,40 +45,66 @@ static void set_weight(struct jsl_runner__cpu_share *s, uint32_t weight)
 	jsl_runner__vm_set_weight(s->vm, weight);
 }
 
-static void divide(struct jsl_runner__cpu_shares *all, enum jsl_runner__activity activity,
-		   uint32_t weight)
+static void divide(struct jsl_runner__cpu_shares *all, bool is_idle, uint32_t weight)
 {
 	double sum = 0;
 
 	jsl_list_foreach (it, &all->members) {
 		struct jsl_runner__cpu_share *s = member(it);
 
-		if (!competes(s, activity))
+		if (!competes(s, is_idle))
 			continue;
-		s->part = (double)s->share / count_siblings(s);
+		s->part = (double)s->share / count_siblings(s, is_idle);
 		sum += s->part;
 	}
 	jsl_list_foreach (it, &all->members) {
 		struct jsl_runner__cpu_share *s = member(it);
 
-		if (competes(s, activity))
+		if (competes(s, is_idle))
 			set_weight(s, (uint32_t)(weight * s->part / sum));
 	}
+}
+
+/** Without a busy instance, jobs are equal, because the leader has shared out the slots.
+ */
+static void reset_jobs(struct jsl_runner__cpu_shares *all)
+{
+	jsl_list_foreach (it, &all->members)
+		if (competes(member(it), false))
+			set_weight(member(it), JOB_WEIGHT);
+}
+
+static void divide_busy(struct jsl_runner__cpu_shares *all)
+{
+	uint32_t n[JSL_CPU_ACTIVITIES] = {0}, weight;
+
+	jsl_list_foreach (it, &all->members)
+		n[member(it)->activity] += competes(member(it), false);
+	weight = JOB_WEIGHT *
+		 (uint32_t)jsl_min((uint64_t)START_THREADS * n[JSL_CPU_STARTING],
+				   all->host->applications.processors);
+	if (n[JSL_CPU_ACTIVE] > 0)
+		weight += ACTIVE_WEIGHT;
+	if (weight > 0)
+		divide(all, false, weight + JOB_WEIGHT * n[JSL_CPU_JOB]);
+	else
+		reset_jobs(all);
 }
 
 static void on_reweigh(evutil_socket_t fd, short what, void *arg)
 {
 	(void)fd;
 	(void)what;
-	divide(arg, JSL_CPU_ACTIVE, ACTIVE_WEIGHT);
-	divide(arg, JSL_CPU_IDLE, IDLE_WEIGHT);
+	divide_busy(arg);
+	divide(arg, true, IDLE_WEIGHT);
 }
 
 static void reweigh_soon(struct jsl_runner__cpu_shares *all)
 {
 	struct timeval tv = jsl_runner__timeval(REWEIGH_MS);
 
-	if (all->host->groups.n_parents > 0 && !evtimer_pending(&all->reweigh, NULL))
+	if (all->host->cpu_claimed && all->host->groups.n_parents > 0 &&
+	    !evtimer_pending(&all->reweigh, NULL))
 		(void)event_add(&all->reweigh, &tv);
 }
 
@@ -103,7 +132,6 @@ void jsl_runner__cpu_share_join(struct jsl_runner__cpu_share *s,
 					    .share = jsl_max(share, 1),
 					    .weight = JSL_RUNNER__CGROUP_WEIGHT};
 	jsl_list_push_back(&all->members, &s->link);
-	jsl_runner__cpu_share_set(s, JSL_CPU_ACTIVE);
 }
 
 void jsl_runner__cpu_share_leave(struct jsl_runner__cpu_share *s)
