@@ -59,6 +59,30 @@ START_TEST(limits_have_a_default_and_a_maximum)
 }
 END_TEST
 
+/* It keeps 8 MB of a file resident 200 times, while jsl-box measures it. */
+#define MAPS(path)                                                             \
+	NET_MAIN("var file = java.nio.channels.FileChannel.open(" path ");"    \
+		 "var mode = java.nio.channels.FileChannel.MapMode.READ_ONLY;" \
+		 "var maps = new Object[200];"                                 \
+		 "for (int i = 0; i < 200; i++)"                               \
+		 "  maps[i] = file.map(mode, 0, 8 << 20).load();"              \
+		 "Thread.sleep(1000); print(maps.length);")
+
+START_TEST(mapped_files_count_only_if_they_are_in_memory)
+{
+	struct fixture f;
+
+	if (!application_init(&f, 1))
+		return;
+	expect_output(&f,
+		      MAPS("Path.of(System.getProperty(\"java.home\"), \"lib/modules\")"),
+		      "200 ");
+	run(&f, MAPS("Files.write(Path.of(\"/tmp/f\"), new byte[8 << 20])"));
+	ck_assert_int_eq(f.status, JSL_STATUS_MEMORY_LIMIT);
+	fixture_deinit(&f);
+}
+END_TEST
+
 START_TEST(the_operator_can_turn_the_profile_off)
 {
 	struct fixture f;
@@ -225,7 +249,7 @@ END_TEST
 
 SUITE_MAIN("runner applications", limits_have_a_default_and_a_maximum,
 	   the_operator_can_turn_the_profile_off, variables_need_no_sandbox,
-	   only_allowed_options_reach_java,
+	   only_allowed_options_reach_java, mapped_files_count_only_if_they_are_in_memory,
 	   the_startup_check_has_the_limits_of_an_instance,
 	   the_instances_of_an_owner_share_a_budget_of_watchers,
 	   floods_of_watchers_and_watches_fail,

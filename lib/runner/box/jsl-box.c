@@ -401,6 +401,15 @@ static bool has_too_many_sockets(const struct box *b)
 	       n > b->used.sockets_max;
 }
 
+/** The kernel can reclaim mapped files, so they do not count for an application. */
+static bool has_too_much_memory(const struct box *b, uint64_t resident_bytes)
+{
+	if (resident_bytes <= b->opts.rss_bytes)
+		return false;
+	return !b->opts.application ||
+	       box_private_bytes(&b->opts, b->java) > b->opts.rss_bytes;
+}
+
 static void watch_application(struct box *b, uint64_t threads, uint64_t cpu_us)
 {
 	box_check_limits(&b->opts, b->java, threads);
@@ -424,7 +433,7 @@ static void watch(struct box *b)
 		return; /* the limits of the kernel still hold */
 	if (u.memory_bytes > b->used.memory_bytes)
 		b->used.memory_bytes = u.memory_bytes;
-	if (u.memory_bytes > b->opts.rss_bytes)
+	if (has_too_much_memory(b, u.memory_bytes))
 		kill_for(b, JSL_BOX_HIT_MEMORY);
 	look.living_cpu_us = u.cpu_us;
 	look.cpu_us = u.cpu_us + children_cpu_us() + own_cpu_us();
