@@ -368,6 +368,15 @@ JSL_API void jsl_instance_kill(struct jsl_instance *i);
 JSL_API int jsl_instance_hibernate(struct jsl_instance *i, uint64_t max_image_bytes);
 
 /**
+ * Tells whether a hibernation no longer waits for the function's code: its JVM is being
+ * stopped, or its memory is being saved or released.
+ *
+ * @param i the instance
+ * @return false before these steps, and when the instance is sleeping or frozen
+ */
+JSL_API bool jsl_instance_is_saving(const struct jsl_instance *i);
+
+/**
  * Wakes an instance at any time after jsl_instance_hibernate(). A hibernation that has
  * not released any memory yet is cancelled. on_awake follows, or on_end if the memory
  * cannot be restored. on_asleep is no longer called.

@@ -9,9 +9,11 @@
 
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/resource.h>
 
 #include "../lib/fake_clock.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 #include "instance_fixture.h"
 #include "processes.h"
 #include "runner/instance/instance_int.h"
@@ -75,6 +77,8 @@ static void hibernate_until(enum jsl_sleep_phase phase)
 		turn(&f);
 	ck_assert_msg(t.i->sleep.sequence.phase == phase, "%s%s%s", t.why, t.message,
 		      t.log);
+	ck_assert(jsl_instance_is_saving(t.i) ==
+		  (phase > JSL_SLEEP_PREPARING && phase < JSL_SLEEP_SLEEPING));
 }
 
 static pid_t java_pid(void)
@@ -295,6 +299,48 @@ START_TEST(w23_a_failed_restore_kills_without_hooks)
 }
 END_TEST
 
+START_TEST(w23_a_wake_waits_for_descriptors)
+{
+	struct rlimit limit;
+	int taken[256], n = 0;
+
+	if (!begin())
+		return;
+	fall_asleep(&t, IMAGE_MAX);
+	ck_assert_int_eq(getrlimit(RLIMIT_NOFILE, &limit), 0);
+	ck_assert_int_eq(setrlimit(RLIMIT_NOFILE,
+				   &(struct rlimit){JSL_COUNT(taken), limit.rlim_max}),
+			 0);
+	while ((taken[n] = dup(STDERR_FILENO)) >= 0)
+		n++;
+	ck_assert_int_eq(jsl_instance_wake(t.i), 0);
+	for (t.sleep = WAKE_DUE; t.sleep == WAKE_DUE && !t.ended; turn(&f))
+		if (n > 0)
+			close(taken[--n]);
+	ck_assert_msg(!t.ended, "%s", t.message);
+	while (n > 0)
+		close(taken[--n]);
+	ck_assert_int_eq(setrlimit(RLIMIT_NOFILE, &limit), 0);
+	expect_body(&t, "/", "kept");
+	instance_deinit(&t);
+}
+END_TEST
+
+START_TEST(w23_a_collection_stays_exempt_from_cpu_ms_after_a_wake)
+{
+	if (!begin())
+		return;
+	hibernate_until(JSL_SLEEP_PREPARING);
+	ck_assert_int_eq(jsl_instance_wake(t.i), 0);
+	ck_assert_uint_eq(t.i->gauges->streams, 1);
+	for (t.sleep = WAKE_DUE; t.sleep == WAKE_DUE;)
+		turn(&f);
+	expect_body(&t, "/", "kept");
+	ck_assert_uint_eq(t.i->gauges->streams, 0);
+	instance_deinit(&t);
+}
+END_TEST
+
 START_TEST(w23_a_cpu_limit_after_a_wake_mentions_timers)
 {
 	if (!begin_in(NULL))
@@ -338,6 +384,7 @@ SUITE_MAIN("runner_sleep", w23_a_sleeper_releases_its_memory_and_keeps_its_state
 	   w23_a_child_process_leads_to_a_normal_stop,
 	   w23_a_silent_agent_leads_to_a_normal_stop,
 	   w23_nothing_is_accepted_from_a_jvm_with_missing_pages,
-	   w23_a_failed_restore_kills_without_hooks,
+	   w23_a_failed_restore_kills_without_hooks, w23_a_wake_waits_for_descriptors,
+	   w23_a_collection_stays_exempt_from_cpu_ms_after_a_wake,
 	   w23_a_cpu_limit_after_a_wake_mentions_timers,
 	   the_check_wakes_a_handler_or_names_the_obstacle)

@@ -60,7 +60,7 @@ int jsl_runner__image_save(struct jsl_runner__image **ret_image,
  * limit, and then the image can only be freed. Unless @fn reports success, the process
  * must never run again.
  *
- * Returns 0 or -errno.
+ * Returns 0 or -errno. After -EMFILE, -ENFILE or -EAGAIN, you may call it again.
  */
 int jsl_runner__image_restore(struct jsl_runner__image *image, jsl_runner__image_fn fn,
 			      void *arg);

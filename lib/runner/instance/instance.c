@@ -843,6 +843,14 @@ int jsl_instance_hibernate(struct jsl_instance *i, uint64_t max_image_bytes)
 	return err;
 }
 
+bool jsl_instance_is_saving(const struct jsl_instance *i)
+{
+	enum jsl_sleep_phase phase = i->sleep.sequence.phase;
+
+	return i->state == READY && phase >= JSL_SLEEP_SUSPENDING &&
+	       phase <= JSL_SLEEP_DROPPING;
+}
+
 int jsl_instance_wake(struct jsl_instance *i)
 {
 	int err;

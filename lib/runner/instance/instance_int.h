@@ -54,6 +54,8 @@ struct jsl_instance {
 	uint64_t sync_us;   /* when SYNCED is overdue; 0: none is expected */
 	uint64_t timer_us;  /* when the timer fires; UINT64_MAX: never */
 	uint64_t hooks_us;  /* when the time of its shutdown hooks ends; 0: none run */
+	uint64_t collection_us; /* the limit of a collection that has outlasted a wake; or
+				   0 */
 	uint64_t peak_bytes, cpu_us; /* of JVMs that have ended */
 	char timeout[48];	     /* the message of a call that reached wall_ms */
 	char warning[JSL_RUNNER__NOTE_SIZE]; /* "": none */

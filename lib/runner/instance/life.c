@@ -21,6 +21,7 @@
 enum {
 	IDLE_AFTER_US = 1000000,
 	CATCH_UP_SLACK_US = 1000000, /* CPU time, for the first calls after a wake */
+	COLLECTION_US = 30000000,
 	SYNC_MIN_US = 2000000 /* for the agent to respond, even if wall_ms has passed */
 };
 
@@ -221,16 +222,23 @@ int jsl_runner__life_hibernate(struct jsl_instance *i, uint64_t max_image_bytes)
 
 void jsl_runner__life_prepared(struct jsl_instance *i, uint32_t id, uint64_t now)
 {
-	if (jsl_runner__sleep_prepared(&i->sleep, id))
-		jsl_runner__life_rest(i, now);
+	bool is_late = i->collection_us != 0 && id == i->sleep.serial;
+
+	if (!jsl_runner__sleep_prepared(&i->sleep, id) && !is_late)
+		return;
+	i->collection_us = 0;
+	jsl_runner__life_rest(i, now);
 }
 
 int jsl_runner__life_wake(struct jsl_instance *i, uint64_t now)
 {
+	bool was_preparing = i->sleep.sequence.phase == JSL_SLEEP_PREPARING;
 	int err = jsl_runner__sleep_wake(&i->sleep);
 
 	if (err != 0)
 		return err;
+	if (was_preparing) /* a garbage collection cannot be cancelled */
+		i->collection_us = now + COLLECTION_US;
 	if (i->cpu.activity == JSL_CPU_FROZEN) /* otherwise it has not slept */
 		i->wake_cpu_us = jsl_box_gauge(&i->gauges->cpu_us);
 	jsl_runner__cpu_share_set(&i->cpu, JSL_CPU_ACTIVE);
@@ -322,11 +330,18 @@ static void arm(struct jsl_instance *i, uint64_t now)
 
 	if (i->dump != NULL)
 		at_us = jsl_min(at_us, i->dump->deadline_us);
+	if (i->collection_us != 0)
+		at_us = jsl_min(at_us, i->collection_us);
 	if (at_us >= i->timer_us || i->vm->state != JSL_VM_ALIVE)
 		return;
 	i->timer_us = at_us;
 	tv = jsl_runner__timeval((uint32_t)((at_us - jsl_min(at_us, now)) / 1000 + 1));
 	(void)event_add(&i->timer, &tv);
+}
+
+static bool is_collecting(const struct jsl_instance *i)
+{
+	return i->sleep.sequence.phase == JSL_SLEEP_PREPARING || i->collection_us != 0;
 }
 
 void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now)
@@ -335,9 +350,7 @@ void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now)
 		follow_sleep(i, now);
 	jsl_box_gauge_set(&i->gauges->calls, i->calls.n_places);
 	/* Like a stream, the garbage collection for a sleep is exempt from cpu_ms. */
-	jsl_box_gauge_set(&i->gauges->streams,
-			  i->streams.n_unbounded +
-				  (i->sleep.sequence.phase == JSL_SLEEP_PREPARING));
+	jsl_box_gauge_set(&i->gauges->streams, i->streams.n_unbounded + is_collecting(i));
 	if (i->state == DRAINING && !jsl_runner__calls_are_running(&i->calls))
 		dismiss(i, now);
 	arm(i, now);
@@ -403,6 +416,8 @@ void jsl_runner__life_on_timer(evutil_socket_t fd, short what, void *arg)
 		return; /* its end settles all calls */
 	if (i->dump != NULL && now >= i->dump->deadline_us)
 		jsl_runner__life_end_dump(i, -ETIMEDOUT, now);
+	if (now >= i->collection_us)
+		i->collection_us = 0;
 	check_streams(i, now);
 	if (i->state == STARTING)
 		jsl_runner__start_check(i, now);

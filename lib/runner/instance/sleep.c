@@ -22,8 +22,9 @@
 enum {
 	STEP_MS = 30000, /* for the agent or jsl-box; the pager has its own limits */
 	STALE_MS = 600,	 /* HikariCP trusts a connection for 500 ms after its last use */
-	FLUSH_MS = 3000, /* for servers to take the last bytes of the JVM */
-	FLUSH_LOOK_MS = 10 /* no event tells when they have */
+	SHORTAGE_LOOK_MS = 50, /* between attempts to start the pager of a restore */
+	FLUSH_MS = 3000,       /* for servers to take the last bytes of the JVM */
+	FLUSH_LOOK_MS = 10     /* no event tells when they have */
 };
 
 _Static_assert(STEP_MS > JSL_BOX_SUSPEND_MS && STEP_MS > JSL_BOX_DROP_MS,
@@ -132,6 +133,18 @@ static enum progress save(struct jsl_runner__sleep *s)
 	return pending_unless(s, err);
 }
 
+/** The timer repeats this step while the worker lacks descriptors or processes. */
+static enum progress restore(struct jsl_runner__sleep *s)
+{
+	int err = jsl_runner__image_restore(s->image, on_image, s);
+	bool is_shortage = err == -EMFILE || err == -ENFILE || err == -EAGAIN;
+
+	if (!is_shortage || s->shortage_ms >= STEP_MS)
+		return pending_unless(s, err);
+	s->shortage_ms += SHORTAGE_LOOK_MS;
+	return start_timer(s, SHORTAGE_LOOK_MS);
+}
+
 /** The timer repeats this step until a connection pool would notice the resets. */
 static enum progress resume(struct jsl_runner__sleep *s)
 {
@@ -158,9 +171,7 @@ static enum progress begin_phase(struct jsl_runner__sleep *s)
 		jsl_runner__vm_quarantine(s->opts.vm, true);
 		return ask_box(s, JSL_BOX_DROP, &s->ranges);
 	case JSL_SLEEP_SLEEPING: return PENDING;
-	case JSL_SLEEP_RESTORING:
-		return pending_unless(s,
-				      jsl_runner__image_restore(s->image, on_image, s));
+	case JSL_SLEEP_RESTORING: return restore(s);
 	case JSL_SLEEP_RESUMING: return resume(s);
 	case JSL_SLEEP_AWAKE:
 		jsl_runner__vm_quarantine(s->opts.vm, false);
@@ -205,6 +216,8 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 	(void)what;
 	if (s->sequence.phase == JSL_SLEEP_DISCONNECTING)
 		advance(s, disconnect(s));
+	else if (s->sequence.phase == JSL_SLEEP_RESTORING)
+		advance(s, restore(s));
 	else if (s->sequence.phase == JSL_SLEEP_RESUMING && s->stale_us != 0)
 		advance(s, resume(s));
 	else if (s->sequence.phase == JSL_SLEEP_SETTLING)
@@ -278,7 +291,7 @@ int jsl_runner__sleep_begin(struct jsl_runner__sleep *s, uint64_t max_image_byte
 	s->max_image_bytes = max_image_bytes;
 	s->image_bytes = 0;
 	s->since_us = jsl_now_us();
-	s->flush_ms = 0;
+	s->flush_ms = s->shortage_ms = 0;
 	s->why[0] = '\0';
 	s->may_retry = false;
 	advance(s, begin_phase(s));

@@ -28,11 +28,12 @@ struct jsl_runner__sleep_opts {
 struct jsl_runner__sleep {
 	struct jsl_runner__sleep_opts opts;
 	struct jsl_runner__sequence sequence;
-	struct event timer;		 /* of the present step */
-	uint32_t serial;		 /* the id of the last PREPARE */
-	uint32_t flush_ms;		 /* how long the relay has been waited for */
-	int proc[JSL_BOX_PROC_FDS];	 /* from SUSPENDED until the save begins, or -1 */
-	int ranges;			 /* borrowed from the result of the save */
+	struct event timer;	    /* of the present step */
+	uint32_t serial;	    /* the id of the last PREPARE */
+	uint32_t flush_ms;	    /* how long the relay has been waited for */
+	uint32_t shortage_ms;	    /* how long the restore has waited for its pager */
+	int proc[JSL_BOX_PROC_FDS]; /* from SUSPENDED until the save begins, or -1 */
+	int ranges;		    /* borrowed from the result of the save */
 	struct jsl_runner__image *image; /* NULL: none */
 	uint64_t max_image_bytes, image_bytes;
 	uint64_t since_us; /* when the hibernation was requested */

@@ -28,7 +28,7 @@
 
 #define TRIAL_OK "ok"
 
-enum { PARKED_FD = 64, RLIMIT_NICE_OF_0 = 20, PID_TEXT = 16 };
+enum { RLIMIT_NICE_OF_0 = 20, PID_TEXT = 16 };
 
 /** What a child needs from its parent beside the options. */
 struct birth {
@@ -47,16 +47,28 @@ static void fail(const char *what)
 	_exit(127);
 }
 
+static bool is_passed(const struct jsl_runner__child_opts *o, int fd)
+{
+	for (size_t i = 0; i < o->n_fds; i++)
+		if (o->fds[i] == fd)
+			return true;
+	return false;
+}
+
 /**
  * Put fds[i] at i and close all others. They are moved out of the way first, since one
  * may occupy the place of another.
  */
 static void place_fds(const struct jsl_runner__child_opts *o)
 {
-	int parked[JSL_RUNNER__CHILD_FDS_MAX];
+	int parked[JSL_RUNNER__CHILD_FDS_MAX], next = (int)o->n_fds;
 
+	/* The parent's table may be full, so this replaces descriptors that are not
+	 * needed. */
 	for (size_t i = 0; i < o->n_fds; i++) {
-		parked[i] = fcntl(o->fds[i], F_DUPFD_CLOEXEC, PARKED_FD);
+		while (is_passed(o, next))
+			next++;
+		parked[i] = dup2(o->fds[i], next++);
 		if (parked[i] < 0)
 			_exit(127);
 	}
