@@ -124,6 +124,8 @@ struct jsl_call_result {
 	uint64_t run_us;       /**< Time from the start of the call to its end, in µs. */
 	/** The body in on_head, and otherwise NULL. Take a reference to keep it. */
 	struct jsl_stream *stream;
+	/** The response was an event stream, and has failed because of max_streams. */
+	bool exceeds_max_streams;
 };
 
 /** The sources of an instance's log. */

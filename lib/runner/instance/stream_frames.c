@@ -84,7 +84,8 @@ static void take_head(struct jsl_runner__streamed *s,
 		jsl_flow_sender_deinit(&s->request);
 	if (wants_to_detach(s))
 		jsl_runner__streamed_detach(s, now_us);
-	if (wants_to_detach(s) && head->is_endless)
+	s->exceeds_max_streams = wants_to_detach(s) && head->is_endless;
+	if (s->exceeds_max_streams)
 		jsl_runner__streamed_fail(s, now_us, JSL_STATUS_OUTPUT_LIMIT,
 					  "The instance has reached max_streams, which "
 					  "is %u; raise it with "

@@ -100,6 +100,7 @@ void jsl_runner__streamed_settle(struct jsl_runner__streamed *s, uint64_t now_us
 	} else {
 		result.status = s->status;
 		result.message = s->message;
+		result.exceeds_max_streams = s->exceeds_max_streams;
 	}
 	jsl_runner__streamed_retire(s);
 	jsl_runner__calls_settle(s->set->opts.calls, s->call, &result, s->message,

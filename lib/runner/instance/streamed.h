@@ -27,6 +27,7 @@ struct jsl_runner__streamed {
 	bool is_reserved;  /* it counts among set->n_handshakes */
 	bool is_unbounded; /* it counts among set->n_unbounded */
 	bool is_detach_due;
+	bool exceeds_max_streams;
 	struct jsl_runner__news due; /* the head, until it is popped */
 
 	uint64_t request_us, response_us; /* their last progress; 0: none */

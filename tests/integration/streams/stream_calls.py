@@ -233,7 +233,10 @@ class Limits(unittest.TestCase):
             with f.events("", api), WebSocket(api, f.path + "/ws") as refused:
                 self.assertEqual(refused.response.verdict, (503, "full"))
                 self.assertIn("max-streams", refused.response.text)
-                self.assertIn("max-streams", api.send("GET", f.path + "/events").text)
+                events = api.send("GET", f.path + "/events")
+                self.assertEqual(events.verdict, (503, "full"))
+                self.assertIn("max-streams", events.text)
+                self.assertEqual(api.send("POST", f.path + "/events").status, 502)
                 self.assertEqual(checksum(f.get(DOWNLOAD).data), checksum(LARGE))
 
     def test_an_event_stream_beyond_the_quota_gets_429(self) -> None:

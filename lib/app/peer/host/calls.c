@@ -283,6 +283,9 @@ static void conclude(struct host_instance *i, uint64_t now_us, struct host_call 
 		if (result->status != JSL_STATUS_CANCELLED || !c->pooled.has_stream)
 			host__log_failure(i, c->call.request_id, result);
 	}
+	/* W5: a client may repeat a call after a 503, and this one has run. */
+	if (result->exceeds_max_streams && strcmp(c->call.method, "GET") == 0)
+		answer.kind = JSL_ANSWER_FULL;
 	jsl_pool_answered(i->host->pool, now_us, &c->pooled, result->run_us);
 	finish(i->host, c, &answer);
 }
