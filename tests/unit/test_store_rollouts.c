@@ -163,7 +163,7 @@ START_TEST(s40_a_part_passes_full_silent_and_stuck_workers)
 	HOST(2).mode = SIM_HOST_SILENT;
 	HOST(3).mode = SIM_HOST_STUCK;
 	launch(release("good 10"), &code);
-	PASS(950000);
+	PASS(1070000);
 	ck_assert_int_eq(code, PENDING);
 	PASS(30000);
 	ck_assert_int_eq(code, CODE(OK));

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The RPCs about jobs and calls; see jobs.h. */
 
+#include <jsl/instance.h>
+
 #include "app/store/api/applications.h"
 #include "app/store/api/assignments.h"
 #include "app/store/api/functions.h"
@@ -252,6 +254,16 @@ static bool has_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 	return false;
 }
 
+/* Q13. A startup check gets more time if it has to wait for a processor (W6). */
+static uint64_t extra_ms(const struct draft *d)
+{
+	uint64_t ms = jsl_plan_extra_ms(&d->plan, NULL);
+
+	if (d->mode == JSL_PLAN_TRY_HANDLER)
+		ms += (JSL_INSTANCE_START_FACTOR - 1) * (uint64_t)d->limits.wall_ms;
+	return ms;
+}
+
 static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *d,
 		 struct jsl_store_account *a, bool admitted)
 {
@@ -283,7 +295,7 @@ static void call(struct jsl_store *s, struct jsl_store_waiter *w, struct draft *
 	s->stats.calls++;
 	w->call->payload = jsl_blob_ref(payload);
 	w->call->needs = jsl_plan_needs(&d->plan, &d->limits, d->mode);
-	w->call->extra_ms = jsl_plan_extra_ms(&d->plan, NULL);
+	w->call->extra_ms = extra_ms(d);
 	jsl_store__pin_files(s, &w->call->pins, w->owner, &d->plan.request, d->function);
 	if (d->mode == JSL_PLAN_TRY_HANDLER && !jsl_state_is_admin(w->caller))
 		jsl_list_push_back(&a->trials, &w->call->in_trials);

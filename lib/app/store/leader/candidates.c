@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <jsl/instance.h>
+
 #include "app/store/leader/grants.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/state/endpoint.h"
@@ -46,7 +48,9 @@ static void begin(struct jsl_store *s, struct jsl_store_candidate *c,
 	struct jsl_rollout_opts opts = {
 		.instances = (uint32_t)jsl_max(e->min_instances, 1),
 		.only_if_serving = only_if_serving,
-		.progress_ticks = (e->start_ms + PREPARATION_MS) / JSL_ROLLOUT_TICK_MS,
+		.progress_ticks =
+			(JSL_INSTANCE_START_FACTOR * e->start_ms + PREPARATION_MS) /
+			JSL_ROLLOUT_TICK_MS,
 		.slack_ticks = (uint32_t)(jsl_store__timeout(s, 0) / JSL_ROLLOUT_TICK_MS),
 	};
 
