@@ -30,6 +30,7 @@ bench_peers = \
 	%D%/jobs_systems.py \
 	%D%/junit.py \
 	%D%/lab.py \
+	%D%/machine.py \
 	%D%/memberlist.go \
 	%D%/members.py \
 	%D%/members_systems.py \
@@ -69,7 +70,7 @@ bench-failover bench-idle bench-members: all $(bench_node)
 bench-append: all $(bench_append)
 bench-dispatch: all $(bench_dispatch)
 bench-files bench-functions bench-grading bench-java bench-junit bench-services bench-streams \
-bench-wake bench-watch: all
+bench-machine bench-wake bench-watch: all
 bench-jobs: all $(bench_jobs)
 bench-slow: all tests/integration/netns_hub$(EXEEXT)
 bench-http: all $(bench_http)
@@ -78,7 +79,7 @@ bench-http: BENCH_SCRIPT = cached
 BENCH_SCRIPT = $(@:bench-%=%)
 bench-append bench-dispatch bench-failover bench-files bench-functions bench-grading \
 bench-http bench-idle bench-java bench-jobs bench-junit bench-members bench-services \
-bench-slow bench-streams bench-wake bench-watch:
+bench-machine bench-slow bench-streams bench-wake bench-watch:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	$(python_env) python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
@@ -92,4 +93,5 @@ clean-bench:
 
 .PHONY: bench bench-append bench-dispatch bench-failover bench-files bench-functions \
 	bench-grading bench-http bench-idle bench-java bench-jobs bench-junit bench-members \
-	bench-services bench-slow bench-streams bench-wake bench-watch bench-console clean-bench
+	bench-machine bench-services bench-slow bench-streams bench-wake bench-watch \
+	bench-console clean-bench

@@ -169,7 +169,16 @@ def rate(args: argparse.Namespace) -> None:
     verdict("rate after a wake / before", lab.percentile(ratios, 50), 0.95, 1)
 
 
-def call_at_random(cluster: Cluster, paths: list[str]) -> None:
+def single_wake_us(cluster: Cluster, rounds: int) -> float:
+    path, times = deploy(cluster, "single", idle_ms=1000), []
+    for _ in range(rounds):
+        wait_for_state(cluster.fixture, "single", "sleeping")
+        times.append(timed_ms(lambda: wake(cluster, path)) * 1000)
+    cluster.ok("DELETE", "/functions/single")
+    return lab.percentile(times, 50)
+
+
+def call_at_random(cluster: Cluster, paths: list[str], single_us: float) -> None:
     """Calls arrive independently of each other, and do not wait for earlier responses."""
     def call(path: str) -> tuple[int, Response]:
         began_us = lab.now_us()
@@ -187,13 +196,19 @@ def call_at_random(cluster: Cluster, paths: list[str]) -> None:
             sum("JSL-Woken" in response.headers for response in responses),
             sum(response.headers["JSL-Cold"] == "true" for response in responses),
             sum(response.status != 200 for response in responses))
+    lab.row("a single wake", f"{single_us / 1000:.0f}")
+    verdict("p50 / single wake", lab.percentile(times, 50) / single_us, 2.5, 1.2, most=True)
+    verdict("p99 / single wake", lab.percentile(times, 99) / single_us, 10, 4, most=True)
 
 
-def many(_args: argparse.Namespace) -> None:
+def many(args: argparse.Namespace) -> None:
     cluster = Cluster(3, f"functions {{ memory-mb = {MEMORY_MB} }}", unfit=2)
     elections = cluster.metrics()["jsl_elections_total"]
     names = [f"notes{number}" for number in range(APPLICATIONS)]
-    call_at_random(cluster, [deploy(cluster, name) for name in names])
+    single_us = single_wake_us(cluster, args.n)
+    with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as threads:
+        paths = list(threads.map(lambda name: deploy(cluster, name), names))
+    call_at_random(cluster, paths, single_us)
     found = [instance for name in names for instance in instances(cluster.fixture, name)]
     lab.row("workers, instances, sleeping", len({i["worker"] for i in found}), len(found),
             sum(i["state"] == "sleeping" for i in found))

@@ -1,0 +1,154 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""One machine through a restart and through overload.
+
+    machine.py [-n ROUNDS] [-i SECONDS] [PART...]      (15 rounds of 2 s; all parts)
+
+Run by make bench-machine; needs wrk and Maven. The parts:
+
+    restart   the time until 20 copies of examples/spring-boot are up: after the peer and the
+              gateway were killed, and with one `java -jar` for each core at a time
+    overload  the responses that reach impatient clients, who send twice the capacity
+    warm      the rate of warm calls beside the previous release. JSL_PREVIOUS must name a build of
+              it with the same compiler flags
+"""
+
+import argparse
+import os
+import random
+import shutil
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import lab
+import wrk
+from fixture import Client, expect, release_programs, wait_for
+from functions import parse_arguments, timed_ms, verdict
+from functions_systems import HANDLER, Cluster
+from services import SPRING_HEAP_MB, SPRING_PATH, spring_jar, upload
+
+CORES = len(os.sched_getaffinity(0))
+APPLICATIONS, FIRST_PORT = 20, 29601
+CAPACITY_S, OVERLOAD_S, TIMEOUT_S, WARM_UP_S = 10, 40, 3, 15
+CONCURRENCY = 4
+WORKLOADS = {
+    "200 ms of waiting": "java.util.concurrent.locks.LockSupport.parkNanos(200_000_000);",
+    "100 ms of CPU": """var clock = java.lang.management.ManagementFactory.getThreadMXBean();
+        long end = clock.getCurrentThreadCpuTime() + 100_000_000;
+        while (clock.getCurrentThreadCpuTime() < end) { }"""}
+
+
+def plain_starts_ms() -> float:
+    processes = lab.Lab()
+
+    def start(port: int) -> None:
+        processes.start(f"java{port}", ["java", f"-Xmx{SPRING_HEAP_MB}m", "-jar", spring_jar(),
+                                        f"--server.port={port}"], processes.dir)
+        client = Client(f"127.0.0.1:{port}")
+        wait_for("Spring Boot", lambda: client.try_send("GET", SPRING_PATH).status == 200)
+
+    with ThreadPoolExecutor(CORES) as threads:
+        ms = timed_ms(
+            lambda: list(threads.map(start, range(FIRST_PORT, FIRST_PORT + APPLICATIONS))))
+    processes.stop()
+    return ms
+
+
+def restart_ms() -> float:
+    cluster = Cluster(1, "functions { memory-mb = 8192 }")
+    names = [f"notes{number}" for number in range(APPLICATIONS)]
+    function = {"archive": upload(cluster, spring_jar()), "server": True,
+                "health_path": SPRING_PATH, "limits": {"memory_mb": SPRING_HEAP_MB}}
+
+    def start() -> None:
+        cluster.fixture.start()
+        wait_for("all applications", cluster.peers[0].client.metrics,
+                 lambda metrics: metrics['jsl_instances{state="idle"}'] == APPLICATIONS,
+                 timeout_s=1800, interval_s=0.25)
+        for name in names:
+            cluster.ok("GET", f"/fn/{name}{SPRING_PATH}")
+
+    with ThreadPoolExecutor(CORES) as threads:
+        list(threads.map(lambda name: cluster.ok("PUT", f"/functions/{name}", function), names))
+    time.sleep(1)  # for the peer to remember the last one
+    for node in cluster.nodes:
+        node.kill()
+    ms = timed_ms(start)
+    cluster.close()
+    return ms
+
+
+def restart(_args: argparse.Namespace) -> None:
+    plain_ms, jsl_ms = plain_starts_ms(), restart_ms()
+    lab.row("", "java -jar", "jsl")
+    lab.row(f"seconds for {APPLICATIONS} starts", f"{plain_ms / 1000:.0f}", f"{jsl_ms / 1000:.0f}")
+    verdict("restart / java -jar", jsl_ms / plain_ms, 1.3, 1.05, most=True)
+
+
+def goodput(cluster: Cluster, path: str, rate: float) -> float:
+    """Calls arrive independently of each other. Responses after the last arrival do not count."""
+    client, dice, futures = Client(cluster.address), random.Random(1), []
+    client.timeout_s = TIMEOUT_S
+    due = time.monotonic()
+    end = due + OVERLOAD_S
+    with ThreadPoolExecutor(int(2 * rate * TIMEOUT_S)) as threads:
+        while (due := due + dice.expovariate(rate)) < end:
+            time.sleep(max(0, due - time.monotonic()))
+            futures.append(threads.submit(
+                lambda: client.try_send("GET", path).status == 200 and time.monotonic() <= end))
+    return sum(future.result() for future in futures) / OVERLOAD_S
+
+
+def overload(_args: argparse.Namespace) -> None:
+    lab.row("calls a second", "capacity", "goodput")
+    for name, work in WORKLOADS.items():
+        cluster = Cluster(1)
+        path = cluster.deploy("slow", HANDLER.replace("byte[] body", f"{work} byte[] body"),
+                              concurrency=CONCURRENCY, max_instances=1)
+        cluster.ok("GET", path)
+        capacity = wrk.run(CAPACITY_S, 2 * CONCURRENCY, cluster.url(path))["rate"]
+        served = goodput(cluster, path, 2 * capacity)
+        cluster.close()
+        lab.row(name, f"{capacity:.1f}", f"{served:.1f}")
+        verdict("goodput / capacity", served / capacity, 0.8, 0.95)
+
+
+def warm(args: argparse.Namespace) -> None:
+    def rate(url: str, seconds: int) -> float:
+        figures = wrk.run(seconds, 64, url)
+        expect(not figures["failed"], "requests have failed")
+        return figures["rate"]
+
+    if "JSL_PREVIOUS" not in os.environ:
+        lab.say("the part warm needs JSL_PREVIOUS")
+        return
+    clusters = [Cluster(1, programs=release_programs()), Cluster(1)]
+    urls = [cluster.url(cluster.deploy("hello")) for cluster in clusters]
+    for url in urls:
+        rate(url, WARM_UP_S)
+    rounds = [[rate(url, args.i) for url in urls] for _ in range(args.n)]
+    for cluster in clusters:
+        cluster.close()
+    lab.row("", "previous", "this version")
+    lab.row("calls a second", *(f"{lab.percentile(rates, 50):.0f}" for rates in zip(*rounds)))
+    verdict("rate / previous", lab.percentile([new / old for old, new in rounds], 50), 0.95, 1)
+
+
+PARTS = {"restart": restart, "overload": overload, "warm": warm}
+
+
+def main() -> int:
+    args = parse_arguments(PARTS, n=15)
+    if not shutil.which("wrk"):
+        print("skipped: no wrk")
+        return 0
+    spring_jar()  # while Maven still has a network
+    lab.isolate()
+    for part in args.parts:
+        PARTS[part](args)
+    return 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
