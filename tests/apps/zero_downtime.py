@@ -31,7 +31,7 @@ from server_rows import PASSWORD, query
 RATE, POST_EVERY, STEP_MAX_S, MARGIN_REQUESTS = 50, 5, 900, 150
 WARM_UP_REQUESTS = 2000
 # The three peers share this machine, so a start competes with up to three other JVMs.
-START_MS = WAIT_S * 1000
+HANDOVER_MS = WAIT_S * 1000
 SESSIONS = """<dependencies><dependency><groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-session-jdbc</artifactId></dependency>"""
 FORM = "application/x-www-form-urlencoded"
@@ -241,7 +241,6 @@ def kill_the_worker(service: Service) -> None:
 def run(service: Service) -> None:
     service.client("deploy", "notes", service.jar, "--server", "--min-instances", "1",
                    "--health-path", "/actuator/health", "--network", "localhost:5432",
-                   "--start-ms", str(START_MS),
                    *(f"--env={name}={value}" for name, value in ENVIRONMENT.items()))
     service.client("alias", "notes", "prod", "1")
     traffic = Traffic(service.cluster)
@@ -262,7 +261,7 @@ def main() -> None:
         enter_network_namespace()
     except OSError as error:
         skip(f"network namespaces are not available here: {error}")
-    functions = f'network = {{"localhost:5432"}} handover-ms = {START_MS}'
+    functions = f'network = {{"localhost:5432"}} handover-ms = {HANDOVER_MS}'
     cluster = Cluster(peers=3, settings=f"runner {{ }} functions {{ {functions} }}")
     cluster.gateway.settings = 'functions-domain = "fn.localhost"'
     with cluster.start():

@@ -11,7 +11,8 @@ from pathlib import Path
 from .needs import NEEDS
 
 SHARDS = [f"long-{name}" for name in (
-    "apps", "cluster", "console", "functions", "models", "quiet", "runner", "soak", "upgrades")]
+    "apps", "cluster", "console", "functions", "machine", "models", "quiet", "runner", "soak",
+    "upgrades")]
 TIERS = ["check", "ci", "style", *SHARDS]
 TAGS = [*TIERS, "alone", "plain", "smoke"]
 NO_TEST = "none"
