@@ -425,7 +425,7 @@ enum jsl_rule {
 	JSL_RULE_W25_SPARE,        /* but only if they keep much memory */
 	JSL_RULE_W25_EARLY,        /* a victim hibernates if it can */
 	JSL_RULE_W25_TURN,         /* its turn is short */
-	JSL_RULE_W25_PROMISE,      /* no wake takes promised memory back */
+	JSL_RULE_W8_PROMISE,       /* no start takes promised memory back */
 	JSL_RULE_W25_OVERDUE,      /* a slow hibernation blocks nobody */
 	JSL_RULE_W25_PARALLEL,     /* wakes do not queue like starts */
 	JSL_RULE_W25_HEADROOM,     /* memory is kept free for a wake */

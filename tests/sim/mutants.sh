@@ -421,7 +421,7 @@ W2_POOL|pool|0|a worker keeps to its part
 W3_LAZY|pool|0|a short wait starts no instance
 W3_CORES|pool|0|one start for each core
 W3_FULL|pool|0|full cores get no further instance
-W3_TURNS|pool|0|owners take turns to start
+W3_TURNS|pool_starts|0|owners take turns to start
 W3_PAUSE|pool|0|a pause follows a failed start
 W8_RESERVE|pool|0|a start reserves its memory
 W8_SHARE|pool|0|a key within its share is safe
@@ -549,7 +549,7 @@ W25_RESIDUE|pool_sleep|0|sleeping instances can be evicted
 W25_SPARE|pool_sleep|0|but only if they keep much memory
 W25_EARLY|pool_sleep|0|a victim hibernates if it can
 W25_TURN|pool_sleep|0|its turn is short
-W25_PROMISE|pool_sleep|0|no wake takes promised memory back
+W8_PROMISE|pool_starts|0|no start takes promised memory back
 W25_OVERDUE|pool_sleep|0|a slow hibernation blocks nobody
 W25_PARALLEL|pool_sleep|0|wakes do not queue like starts
 W25_HEADROOM|pool_sleep|0|memory is kept free for a wake

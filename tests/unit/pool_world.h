@@ -43,8 +43,7 @@ struct jvm {
 	uint64_t number, revision;
 	uint64_t ready_at, asleep_at, awake_at, end_at;
 	uint64_t max_image_bytes;
-	uint64_t computes_at; /* its start has computed since then, apart from suspensions
-			       */
+	uint64_t computes_at;  /* since then, if suspensions are left out */
 	uint64_t suspended_at; /* or 0 */
 	uint64_t sample_at;
 	bool is_asleep, has_image;

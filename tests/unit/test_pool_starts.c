@@ -305,6 +305,18 @@ START_TEST(a_new_version_reserves_the_peak_of_its_predecessor)
 }
 END_TEST
 
+START_TEST(a_short_start_cannot_take_back_the_memory_that_it_has_lost)
+{
+	begin_without_reserve(100);
+	SETTINGS(2).server = true;
+	for (int n = 0; n < 20; n++)
+		call(1, 1000);
+	pass(1000);
+	warm(2);
+	ck_assert_uint_eq(w.versions[1].starts, 1);
+}
+END_TEST
+
 SUITE_MAIN("pool_starts", owners_take_turns_on_the_cores,
 	   a_busy_owner_does_not_keep_its_turn,
 	   starts_that_hang_give_a_core_to_another_owner,
@@ -318,4 +330,5 @@ SUITE_MAIN("pool_starts", owners_take_turns_on_the_cores,
 	   a_borrower_that_is_large_evicts_once_it_is_measured,
 	   a_minimum_that_has_borrowed_evicts_nothing,
 	   a_borrower_that_outgrows_the_reserve_is_evicted,
-	   a_new_version_reserves_the_peak_of_its_predecessor)
+	   a_new_version_reserves_the_peak_of_its_predecessor,
+	   a_short_start_cannot_take_back_the_memory_that_it_has_lost)

@@ -56,8 +56,7 @@ struct function {
 	unsigned key;
 	enum handler handler;
 	uint64_t start_us;  /* the most CPU time that a start needs */
-	uint64_t outage_us; /* halfway, a start waits until the next multiple of this time
-			     */
+	uint64_t outage_us; /* halfway, a start waits until a multiple of this time */
 	uint64_t run_us;
 	uint32_t wait_ms;
 	uint64_t stream_us; /* the longest stream; 0: all calls are buffered */

@@ -56,8 +56,7 @@ void jsl_pool__reject_all(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_v
 bool jsl_pool__takes_calls(const struct jsl_pool_instance *i);
 uint32_t jsl_pool__free_slots(const struct jsl_pool_version *v);
 uint32_t jsl_pool__coming_instances(const struct jsl_pool_version *v);
-/** The ready candidates of @rollout, which the worker adopts when it learns of the
- * commit. */
+/** The ready candidates of @rollout, which the worker adopts after the commit. */
 uint32_t jsl_pool__adoptable(const struct jsl_pool *p, uint64_t rollout);
 
 /* streams.c */

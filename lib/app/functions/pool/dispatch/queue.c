@@ -130,8 +130,7 @@ static bool is_overloaded(uint64_t now_us, const struct jsl_pool_version *v)
 		return false;
 	if (!is_recent(now_us, v, v->overload.grown_us) && JSL_RULE(W3_GROWING))
 		return false;
-	/* While no client leaves, an old call is still worth running before it expires.
-	 */
+	/* While no client leaves, an old call should run before it expires. */
 	return is_recent(now_us, v, v->overload.abandoned_us) ||
 	       now_us < (oldest->since_us + pool_deadline_of(oldest)) / 2 ||
 	       !JSL_RULE(W3_PATIENT);

@@ -53,8 +53,7 @@ static uint64_t added_bytes(const struct jsl_pool_version *v, uint64_t bytes)
 	return JSL_RULE(W25_RESERVE) ? bytes - jsl_min(bytes, v->sleeper->bytes) : 0;
 }
 
-/* True if the size of the next instance of @v is a guess, and the reserve can hold a JVM.
- */
+/* True if the size of @v is only a guess, and the reserve can hold a JVM. */
 static bool should_borrow(const struct jsl_pool *p, const struct jsl_pool_version *v)
 {
 	return v->peak_bytes == 0 && v->sleeper == NULL &&
@@ -125,7 +124,6 @@ static enum pool_attempt find_memory(struct pool_round *r, struct jsl_pool_versi
 		return ATTEMPT_PREPARED;
 	r->promised_bytes += bytes;
 	v->owner->turn.pending_bytes += bytes;
-
 	return ATTEMPT_PREPARED;
 }
 
@@ -184,7 +182,6 @@ static enum pool_attempt try_regular(struct pool_round *r, struct jsl_pool_versi
 	if (need == NEED_RESTORE && JSL_RULE(W28_FREE))
 		return fits && !is_at_limit(v->owner) ? start(r, v, POOL_REGULAR, bytes)
 						      : ATTEMPT_BLOCKED;
-
 	if (is_at_limit(v->owner)) {
 		enum pool_attempt attempt = find_slot(r, v, need);
 

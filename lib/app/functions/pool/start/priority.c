@@ -83,8 +83,7 @@ void jsl_pool_sample_start(struct jsl_pool *p, uint64_t now_us,
 	s->work_us = jsl_max(s->work_us, runnable_us);
 	if (s->work_us > jsl_pool__expected_work(i->version))
 		i->version->start_work_us = s->work_us;
-	/* A long start is charged at its end, because taking turns would delay them all.
-	 */
+	/* Long starts are charged at their end, so that they do not take turns. */
 	if (is_short(s) || has_overrun(s))
 		jsl_pool__charge(now_us, i);
 	if (i->state == POOL_LAUNCHING && now_us >= s->window_us + WINDOW_US) {

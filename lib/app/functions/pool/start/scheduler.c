@@ -152,7 +152,7 @@ static void begin(struct pool_round *r, struct jsl_pool_version *v)
 		enter_version(r, v);
 		break;
 	case ATTEMPT_PREPARED:
-		s->is_promised = s->need < NEED_MINIMUM && JSL_RULE(W25_PROMISE);
+		s->is_promised = s->need < NEED_MINIMUM && JSL_RULE(W8_PROMISE);
 		turn->pending_wakes += is_wake;
 		if (s->need < turn->closed_from)
 			turn->closed_from = s->need;

@@ -443,8 +443,7 @@ uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i);
 void jsl_pool__release(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
 
 /* lifecycle.c */
-/** Call this when an instance of @v has come or gone, or has another state or condition.
- */
+/** Call this when an instance of @v has come or gone, or has another condition. */
 void jsl_pool__recount(struct jsl_pool *p, struct jsl_pool_version *v);
 /** The state of @i must accept @event. Notes the action of the new state. */
 void jsl_pool__transition(struct jsl_pool *p, struct jsl_pool_instance *i,
