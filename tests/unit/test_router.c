@@ -552,7 +552,7 @@ START_TEST(w1_the_only_worker_gets_time_to_return_and_to_be_elected)
 	jsl_router_set_leaderless(r, true);
 	ck_assert_int_eq(jsl_router_call(r, NOW_US, &single, &c), 0);
 	ck_assert(!jsl_router_next(r, NOW_US, &a));
-	ck_assert(!jsl_router_awaits_start(r, &c));
+	ck_assert(jsl_router_awaits_start(r, &c));
 	ck_assert_int_eq(set_members(r, 1), 0);
 	ck_assert(jsl_router_next(r, return_us, &a) && a.kind == JSL_ROUTER_SEND);
 	ck_assert(jsl_router_awaits_start(r, &c));

@@ -13,7 +13,7 @@ from contextlib import closing
 from fixture import CONNECTION_ERRORS, WAIT_S, Cluster, Process, wait_for
 from fixture.streams import HANDLER, checksum, pattern
 
-cluster = Cluster(settings="queue { drain-ms = 600000 }")
+cluster = Cluster()
 gateway, peer = cluster.gateway, cluster.peers[0]
 manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 stored: list[socket.socket] = []
@@ -39,6 +39,13 @@ def spawn(name: str, command: list[str]) -> Process:
     return process
 
 
+def restart_with_drain(ms: int) -> None:
+    gateway.stop()
+    cluster.settings = f"queue {{ drain-ms = {ms} }}"
+    cluster.configure()
+    gateway.start()
+
+
 class Restart(unittest.TestCase):
     def test_requests_wait_for_the_next_gateway_and_its_catalog(self) -> None:
         api = gateway.client
@@ -55,6 +62,7 @@ class Restart(unittest.TestCase):
         self.assertEqual(jobs.finish().status, 200)
 
     def test_a_gateway_serves_others_while_it_finishes_a_download(self) -> None:
+        restart_with_drain(600000)
         api = gateway.client
         size = 32 << 20
         with (api.open("GET", f"/fn/shop/download?bytes={size}&wait&id=d") as download,
@@ -65,6 +73,13 @@ class Restart(unittest.TestCase):
             self.assertEqual(api.ok("POST", "/fn/shop/release?of=d").headers["Connection"], "close")
             self.assertTrue(download.read() == pattern(size))
         gateway.wait_for_exit()
+        gateway.start()
+
+    def test_an_endless_download_is_aborted(self) -> None:
+        restart_with_drain(300)
+        with gateway.client.open("GET", "/fn/shop/download") as download:
+            gateway.stop()
+            self.assertRaises(CONNECTION_ERRORS, download.read)
         gateway.start()
 
     def test_the_socket_of_a_former_address_is_dropped(self) -> None:
@@ -78,16 +93,21 @@ class Restart(unittest.TestCase):
         self.assertEqual([listener.getsockname()[1] for listener in stored], [gateway.http_port])
         gateway.client.ok("GET", "/fn/shop/")
 
-    def test_a_call_waits_for_the_only_peer(self) -> None:
+    def test_a_call_waits_for_the_only_peer_even_at_a_stopping_gateway(self) -> None:
+        restart_with_drain(3000)
         api = gateway.client
         api.ok("GET", "/fn/shop/")
         peer.stop()
         wait_for("the worker to be missed",
                  lambda: api.send("GET", "/readyz?for=functions").status == 503)
         call = api.connect().begin("POST", "/fn/shop/upload", "a")
+        api.ok("GET", "/healthz")  # the call has been accepted before
+        gateway.process.terminate()
         api.expect(503, "GET", "/jobs")  # when the gateway no longer expects a leader
         peer.start()
         self.assertEqual(call.finish().text, checksum(b"a"))
+        gateway.wait_for_exit()
+        gateway.start()
 
 
 with cluster, manager:

@@ -164,8 +164,10 @@ void jsl_router_cancel(struct jsl_router *r, struct jsl_router_call *c)
 
 bool jsl_router_awaits_start(const struct jsl_router *r, const struct jsl_router_call *c)
 {
-	return c->seat != NULL && !c->streaming &&
-	       (c->seat->ready == 0 || c->seat->heard_us <= r->outage_us);
+	if (c->streaming)
+		return false;
+	return c->seat == NULL || c->seat->ready == 0 ||
+	       c->seat->heard_us <= r->outage_us;
 }
 
 /* ---- answers and failures (W5) ---- */

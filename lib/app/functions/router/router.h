@@ -149,7 +149,7 @@ void jsl_router_failed(struct jsl_router *r, uint64_t now_us, struct jsl_router_
 		       enum jsl_router_failure failure);
 /** End @c now. The caller cancels its request, if it has one. */
 void jsl_router_cancel(struct jsl_router *r, struct jsl_router_call *c);
-/** True if @c is at a worker that is not known to have a ready instance for it. */
+/** True if @c has no worker that is known to have a ready instance for it. */
 bool jsl_router_awaits_start(const struct jsl_router *r, const struct jsl_router_call *c);
 
 struct jsl_router_stats jsl_router_stats(const struct jsl_router *r);

@@ -57,7 +57,7 @@ void jsl_invoker_changed(struct jsl_invoker *invoker);
 /** True if a worker that runs handlers is alive, and is not known to be unreachable. */
 bool jsl_invoker_has_worker(struct jsl_invoker *invoker);
 
-/** True if a call is probably waiting for the start of an instance. */
+/** True if a call is probably waiting for the start of a worker or an instance. */
 bool jsl_invoker_awaits_start(const struct jsl_invoker *invoker);
 
 /**
