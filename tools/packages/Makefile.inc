@@ -15,6 +15,7 @@ debian_files = \
 	debian/jsl-common.prerm \
 	debian/jsl-gateway.default \
 	debian/jsl-gateway.install \
+	debian/jsl-gateway.postinst \
 	debian/jsl-peer.default \
 	debian/jsl-peer.install \
 	debian/jsl-peer.lintian-overrides \
@@ -50,7 +51,7 @@ deb: distdir
 # It needs root and some minutes, and is not a part of make check.
 check-deb:
 	. $(abs_top_srcdir)/tests/lib/build.sh && \
-		install_extra debootstrap git iproute2 pkg-config procps
+		install_extra debootstrap git iproute2 maven pkg-config procps
 	previous=$$($(test_env) $(srcdir)/tools/release/previous.sh --deb) && \
 		$(srcdir)/%D%/clean_tree.sh $(CLEAN_TREE_ARGS) deb "$$previous"
 .PHONY: deb check-deb
