@@ -11,6 +11,7 @@
 #  - So does a cluster of three machines under load (rolling.sh).
 #  - An upgrade that fails on a full disk can be completed.
 #  - The commands of doc/operations/production.md work (production.sh).
+#  - Restarts and upgrades of that machine fail no short request (restarts.sh).
 #
 # After a purge nothing is left of the packages. The script needs root and the network. --tree keeps
 # the tree with the dependencies in DIR, and uses it the next time. --attack also sends the hostile
@@ -150,4 +151,6 @@ say "A rolling upgrade of three machines"
 "$here/rolling.sh" "$tree"
 say "One production machine"
 "$here/production.sh" "$tree" "$tree/root/jsl/debs"
+say "Restarts of one machine under load"
+"$here/restarts.sh" "$tree" "$tree/root/jsl/debs"
 say "The packages pass on $suite"
