@@ -112,6 +112,27 @@ groups:
         annotations:
           summary: "The health path of the function {{ $labels.function }} fails."
           description: "Check the services that it uses, and read jsl-client logs {{ $labels.function }}."
+      - alert: JslFunctionOverloaded
+        expr: max by (code, function) (jsl_function_problems{code=~"function_refusing_calls|function_losing_calls|function_blocked"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The function {{ $labels.function }} cannot serve all its calls: {{ $labels.code }}."
+          description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
+      - alert: JslFunctionCrashes
+        expr: max by (code, function) (jsl_function_problems{code=~"function_crashing|function_out_of_memory"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The function {{ $labels.function }} fails repeatedly: {{ $labels.code }}."
+          description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
+      - alert: JslFunctionEvicted
+        expr: max by (code, function) (jsl_function_problems{code="function_evicted"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The function {{ $labels.function }} is evicted repeatedly."
+          description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
       - alert: JslScheduleFails
         expr: max by (code, function) (jsl_function_problems{code=~"schedule_failing|schedule_refused"}) > 0
         for: 2m

@@ -49,6 +49,9 @@ extern "C" {
 /** A start that has to wait for processors may take this many times its start_ms. */
 #define JSL_INSTANCE_START_FACTOR 3
 
+/** The reason that on_degraded gets if the heap or the metaspace is exhausted. */
+#define JSL_INSTANCE_OUT_OF_MEMORY "it has run out of memory"
+
 #define JSL_THREAD_DUMP_BYTES_MAX (1u << 20) /**< Most bytes of a thread dump. */
 #define JSL_THREAD_DUMP_MS	  5000	     /**< The timeout of a thread dump, in ms. */
 

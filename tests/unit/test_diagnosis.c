@@ -62,6 +62,10 @@ START_TEST(a_failed_start_names_its_effect_and_who_can_fix_it)
 	       "cannot_start: shop@3 cannot start on worker 2 (status exception). Read");
 	facts.pool.outdated = 1;
 	EXPECT(1, "Old instances still serve");
+	facts.status = JSL_STATUS_TIME_LIMIT;
+	EXPECT(1, "--start-ms");
+	facts.status = JSL_STATUS_MEMORY_LIMIT;
+	EXPECT(1, "--memory-mb");
 	facts.pool.unable = true;
 	EXPECT(2, "check the worker");
 	facts.pool.failed_starts = 0;
@@ -127,7 +131,96 @@ START_TEST(only_a_failing_health_path_makes_a_function_unhealthy)
 }
 END_TEST
 
-SUITE_MAIN("diagnosis", a_slow_start_or_a_single_crash_is_no_problem,
+static bool add_at(uint64_t second, enum jsl_incident incident)
+{
+	return jsl_incidents_add(&diagnosis.incidents, second * 1000000, facts.endpoint,
+				 incident);
+}
+
+START_TEST(a_burst_or_an_occasional_incident_is_no_problem)
+{
+	begin();
+	for (int i = 0; i < 1000; i++)
+		ck_assert(!add_at(0, JSL_INCIDENT_CALL_LIMIT));
+	EXPECT_NOTHING(0);
+	for (uint64_t second = 0; second < 10000; second += 900) {
+		ck_assert(!add_at(second, JSL_INCIDENT_CRASH));
+		ck_assert(!add_at(second, JSL_INCIDENT_OUT_OF_MEMORY));
+		EXPECT_NOTHING(second);
+	}
+}
+END_TEST
+
+static const struct recurrence {
+	enum jsl_incident incident;
+	uint64_t threshold, window_s;
+	const char *code, *setting;
+} recurrences[JSL_INCIDENTS] = {
+	{JSL_INCIDENT_CALL_LIMIT, 5, 60, "refusing_calls", "--calls"},
+	{JSL_INCIDENT_STREAM_LIMIT, 5, 60, "refusing_calls", "--streams"},
+	{JSL_INCIDENT_BUFFER_LIMIT, 5, 60, "refusing_calls", "--stream"},
+	{JSL_INCIDENT_NO_INSTANCE, 5, 60, "refusing_calls", "--max-instances"},
+	{JSL_INCIDENT_WAITED_FOR_SLOT, 5, 60, "losing_calls", "--concurrency"},
+	{JSL_INCIDENT_WAITED_FOR_START, 5, 60, "losing_calls", "--min-instances"},
+	{JSL_INCIDENT_WAITED_FOR_MEMORY, 5, 60, "losing_calls", "functions.memory-mb"},
+	{JSL_INCIDENT_WAITED_FOR_QUOTA, 5, 60, "losing_calls", "--instances"},
+	{JSL_INCIDENT_BLOCKED, 5, 60, "function_blocked", "--concurrency"},
+	{JSL_INCIDENT_CRASH, 3, 1800, "function_crashing", "rollback"},
+	{JSL_INCIDENT_TIME_LIMIT, 3, 1800, "function_crashing", "--wall-ms"},
+	{JSL_INCIDENT_OUT_OF_MEMORY, 3, 1800, "out_of_memory", "--memory-mb"},
+	{JSL_INCIDENT_EVICTED_FOR_MEMORY, 3, 600, "function_evicted", "memory-mb"},
+	{JSL_INCIDENT_EVICTED_FOR_QUOTA, 3, 600, "function_evicted", "--instances"},
+	{JSL_INCIDENT_EVICTED_FOR_DISK, 3, 600, "function_evicted", "hibernation-mb"},
+	{JSL_INCIDENT_EVICTED_FOR_SLEEPERS, 3, 600, "function_evicted", "--sleeping"},
+};
+
+static uint64_t expire_at(uint64_t second)
+{
+	return jsl_incidents_expire(&diagnosis.incidents, second * 1000000);
+}
+
+START_TEST(recurring_incidents_are_a_problem_within_their_window)
+{
+	for (size_t i = 0; i < JSL_INCIDENTS; i++) {
+		const struct recurrence *r = &recurrences[i];
+
+		begin();
+		for (uint64_t n = 1; n <= r->threshold; n++) {
+			EXPECT_NOTHING(n);
+			ck_assert(add_at(n, r->incident) == (n == r->threshold));
+		}
+		EXPECT(r->threshold, r->code);
+		ck_assert(!add_at(r->threshold + 1, r->incident));
+		ck_assert_uint_eq(expire_at(r->window_s), (r->window_s + 2) * 1000000);
+		EXPECT(r->window_s + 1, r->setting);
+		EXPECT_NOTHING(r->window_s + 2);
+		ck_assert_uint_eq(expire_at(2 * r->window_s), UINT64_MAX);
+		ck_assert_uint_eq(diagnosis.incidents.versions.n, 0);
+	}
+}
+END_TEST
+
+START_TEST(a_new_revision_begins_without_incidents)
+{
+	static Store__Endpoint changed;
+
+	begin();
+	for (uint64_t second = 0; second < 3; second++)
+		add_at(second, JSL_INCIDENT_CRASH);
+	EXPECT(3, "shop@3 keeps crashing on worker 2. ");
+	changed = *facts.endpoint;
+	changed.revision++;
+	facts.endpoint = &changed;
+	EXPECT_NOTHING(4);
+	add_at(5, JSL_INCIDENT_CRASH);
+	EXPECT_NOTHING(5);
+}
+END_TEST
+
+SUITE_MAIN("diagnosis", a_burst_or_an_occasional_incident_is_no_problem,
+	   recurring_incidents_are_a_problem_within_their_window,
+	   a_new_revision_begins_without_incidents,
+	   a_slow_start_or_a_single_crash_is_no_problem,
 	   a_failed_start_names_its_effect_and_who_can_fix_it,
 	   a_shortage_must_last_and_then_stays_until_the_minimum_is_met,
 	   a_minimum_without_a_worker_is_a_problem,

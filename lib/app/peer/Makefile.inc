@@ -14,6 +14,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/files/files.c %D%/files/files.h \
 	%D%/files/files_log.c %D%/files/files_log.h \
 	%D%/files/transfers.c %D%/files/transfers.h \
+	%D%/host/abandoned.c \
 	%D%/host/calls.c \
 	%D%/host/candidates.c \
 	%D%/host/diagnosis.c %D%/host/diagnosis.h \

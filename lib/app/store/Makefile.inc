@@ -67,6 +67,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/fields.h \
 	%D%/model/formats.c %D%/model/formats.h \
 	%D%/model/id.h \
+	%D%/model/incidents.c %D%/model/incidents.h \
 	%D%/model/limits.c %D%/model/limits.h \
 	%D%/model/merge.c %D%/model/merge.h \
 	%D%/model/order.c %D%/model/order.h \

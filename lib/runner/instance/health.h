@@ -8,13 +8,15 @@
  * a response never counts, because any caller can cause it. This module uses no clock.
  */
 
+#include <jsl/instance.h>
+
 #include "runner/result/probe.h"
 
 /* Why an instance is degraded. */
 #define JSL_RUNNER__STUCK     "its handler is stuck in a call that has timed out"
 #define JSL_RUNNER__TIMEOUTS  "three calls in a row have timed out"
 #define JSL_RUNNER__DISK_FULL "its temporary disk is full"
-#define JSL_RUNNER__EXHAUSTED "it has run out of memory"
+#define JSL_RUNNER__EXHAUSTED JSL_INSTANCE_OUT_OF_MEMORY
 
 /** All zero for an instance that has just become ready. */
 struct jsl_runner__health {

@@ -25,6 +25,7 @@ struct host_call {
 	struct jsl_blob *request;
 	struct jsl_call
 		call; /* borrows from the request, but has a reference to its stream */
+	uint64_t arrived_us;
 	bool cancelled;
 	bool has_head; /* then `call` has only its request_id */
 };
@@ -215,6 +216,7 @@ void host__call(struct host *h, const struct jsl_node_request *request)
 		refuse(h, request->id, JSL_REFUSAL_UNABLE, "the worker is out of memory");
 		return;
 	}
+	c->arrived_us = now_us;
 	if (!jsl_pool_has(h->pool, m.number))
 		host__introduce(h, now_us, m.number);
 	jsl_pool_call(h->pool, now_us, &c->pooled);
@@ -225,9 +227,15 @@ void host__call(struct host *h, const struct jsl_node_request *request)
 /* W6. A call that runs goes on, unless it has a stream, which the node ends. */
 static void abandon(struct host *h, uint64_t now_us, struct host_call *c)
 {
+	bool was_waiting = jsl_pool_cancel(h->pool, now_us, &c->pooled);
+
+	if (!c->cancelled)
+		host__count_abandoned(h, c->pooled.number, was_waiting);
 	c->cancelled = true;
-	if (jsl_pool_cancel(h->pool, now_us, &c->pooled))
-		free_call(h, c);
+	if (!was_waiting)
+		return;
+	host__note_lost_call(h, now_us, c->pooled.number, now_us - c->arrived_us);
+	free_call(h, c);
 }
 
 void host_cancel(struct host *h, uint64_t id)
@@ -255,6 +263,8 @@ void host__reject(struct host *h, const struct jsl_pool_action *a)
 	const struct host_version *v = host__version(h, a->number);
 	struct jsl_message_answer answer = answer_for(a->rejection);
 
+	if (a->rejection == JSL_POOL_WAITED)
+		host__note_lost_call(h, jsl_now_us(), a->number, a->call->queue_us);
 	if (a->rejection == JSL_POOL_START_FAILED) {
 		answer.result.status = v->status;
 		answer.result.detail = v->detail;

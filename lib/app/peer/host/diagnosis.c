@@ -33,40 +33,50 @@ __attribute__((format(printf, 4, 5))) static void
 report(struct diagnosis *d, const Store__Endpoint *e, Store__FunctionProblem__Code code,
        const char *fmt, ...)
 {
-	Store__FunctionProblem p = STORE__FUNCTION_PROBLEM__INIT;
-	char message[JSL_FUNCTION_PROBLEM_TEXT_MAX];
-	int len = snprintf(message, sizeof(message), "%.*s@%" PRIu64 " ",
-			   JSL_STORE_TEXT_MAX, e->name, e->version);
+	char text[JSL_FUNCTION_PROBLEM_TEXT_MAX];
 	va_list args;
 
 	va_start(args, fmt);
-	vsnprintf(message + len, sizeof(message) - (size_t)len, fmt, args);
+	vsnprintf(text, sizeof(text), fmt, args);
 	va_end(args);
-	p.code = code;
-	p.function = e->name;
-	p.owner = e->owner;
-	p.number = e->number;
-	p.message = message;
-	d->lacks_memory |= jsl_function_problems_add(&d->problems, 0, &p) < 0;
+	d->lacks_memory |= jsl_function_problems_add_of(&d->problems, e, code, text) < 0;
+}
+
+static void report_incidents(struct diagnosis *d, uint64_t now_us,
+			     const Store__Endpoint *e)
+{
+	char place[40];
+
+	snprintf(place, sizeof(place), "on worker %" PRIu64, d->worker);
+	if (jsl_incidents_report(&d->incidents, now_us, e, place, &d->problems) < 0)
+		d->lacks_memory = true;
 }
 
 /* ---- starts and health ---- */
+
+static const char *remedy_for_start(const struct diagnosis_facts *f)
+{
+	if (f->pool.unable)
+		return "ask an administrator to check the worker";
+	if (f->status == JSL_STATUS_TIME_LIMIT)
+		return "raise --start-ms if the start was computing, or check the "
+		       "services it uses if it was waiting";
+	if (f->status == JSL_STATUS_MEMORY_LIMIT)
+		return "raise --memory-mb";
+	return "check the function's variables and the services it uses";
+}
 
 static void report_failed_start(struct diagnosis *d, const struct diagnosis_facts *f)
 {
 	const char *effect = f->pool.outdated > 0 ? " Old instances still serve with the "
 						    "previous environment variables."
 						  : "";
-	const char *remedy =
-		f->pool.unable
-			? "ask an administrator to check the worker"
-			: "check the function's variables and the services it uses";
 
 	report(d, f->endpoint, JSL_FUNCTION_PROBLEM(CANNOT_START),
 	       "cannot start on worker %" PRIu64
 	       " (status %s).%s Read jsl-client logs %s, and %s.",
 	       d->worker, jsl_store_status_str(f->status), effect, f->endpoint->name,
-	       remedy);
+	       remedy_for_start(f));
 }
 
 static void report_unhealthy(struct diagnosis *d, const Store__Endpoint *e)
@@ -176,6 +186,7 @@ void diagnosis_examine(struct diagnosis *d, uint64_t now_us,
 		examine_minimum(d, now_us, facts);
 	if (facts->health_path_fails)
 		report_unhealthy(d, facts->endpoint);
+	report_incidents(d, now_us, facts->endpoint);
 }
 
 Store__FunctionProblems *diagnosis_conclude(struct diagnosis *d)
@@ -216,5 +227,6 @@ void diagnosis_deinit(struct diagnosis *d)
 	for (size_t i = 0; i < d->shortfalls.n; i++)
 		free(jsl_order_at(&d->shortfalls, i));
 	jsl_order_deinit(&d->shortfalls);
+	jsl_incidents_deinit(&d->incidents);
 	jsl_function_problems_clear(&d->problems);
 }

@@ -9,7 +9,7 @@
  */
 
 #include "app/functions/pool/pool.h"
-#include "app/store/model/problems.h"
+#include "app/store/model/incidents.h"
 
 /** The state of one version on this worker. */
 struct diagnosis_facts {
@@ -23,6 +23,7 @@ struct diagnosis_facts {
 /** Set `worker`, and leave the rest zero. */
 struct diagnosis {
 	uint64_t worker;
+	struct jsl_incidents incidents; /* the caller adds and expires them */
 	struct jsl_order shortfalls; /* unmet minimums, by the number of their version */
 	struct jsl_order problems;   /* of this round */
 	bool lacks_memory;	     /* in this round */

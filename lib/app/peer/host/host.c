@@ -143,6 +143,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 	host__schedule(h, host__drain(h, now_us));
 	host__act(h, now_us);
 	host__schedule(h, host__diagnose(h, now_us));
+	host__schedule(h, host__log_abandoned(h, now_us));
 	host__schedule(h, host__remember(h, now_us));
 }
 
@@ -298,6 +299,7 @@ void host_free(struct host *h)
 	diagnosis_deinit(&h->diagnosis);
 	jsl_pool_free(h->pool);
 	host__free_calls(h);
+	host__free_abandoned(h);
 	host__free_handovers(h);
 	host__free_versions(h);
 	host__free_logs(h);

@@ -32,6 +32,9 @@ enum { HOST_END_START_FAILED = JSL_POOL_STOP_END, HOST_END_WAKE_FAILED, HOST_END
 /* The outcomes of a hibernation. */
 enum { HOST_SLEEPING, HOST_FROZEN, HOST_SLEEPS };
 
+/* The states of a call when its client leaves. */
+enum { HOST_WAS_WAITING, HOST_WAS_RUNNING, HOST_ABANDONED_STATES };
+
 #define HOST_WAKE_BOUNDS 9 /* of the histogram of wake times */
 
 /** How a streamed response has ended. */
@@ -77,7 +80,7 @@ struct host_instance {
 	struct jsl_function_log *log; /* NULL: its lines go to `held` */
 	struct jsl_logs_tail held;
 	uint64_t id, started_us;
-	bool ready, health_path_fails, is_cut;
+	bool ready, health_path_fails, is_out_of_memory, is_cut;
 	struct host_sleep sleep;
 	struct transcript transcript; /* while it is a candidate */
 	enum jsl_pool_stop
@@ -123,6 +126,7 @@ struct host {
 	struct jsl_map versions;
 	struct jsl_list instances;
 	struct jsl_list dump_requests;
+	struct jsl_order abandoned_tallies; /* by the number of their version */
 
 	struct diagnosis diagnosis;
 	uint64_t diagnose_us; /* the earliest time for its next round */
@@ -147,7 +151,7 @@ struct host {
 	uint64_t ticks_us;
 
 	uint64_t starts, ends[HOST_ENDS], answers[JSL_ANSWER_LOST];
-	uint64_t stream_ends[HOST_STREAM_ENDS];
+	uint64_t stream_ends[HOST_STREAM_ENDS], abandoned[HOST_ABANDONED_STATES];
 	uint64_t sleeps[HOST_SLEEPS], wakes[HOST_WAKE_BOUNDS + 1], wakes_us;
 };
 
@@ -174,6 +178,13 @@ void host__act(struct host *h, uint64_t now_us);
 void host__schedule(struct host *h, uint64_t at_us);
 /** Instances are at work, so their memory may change. */
 void host__note_activity(struct host *h, uint64_t now_us);
+
+/* abandoned.c */
+/** The client of a call of the version @number has left. */
+void host__count_abandoned(struct host *h, uint64_t number, bool was_waiting);
+/** Write the lines that are due. Returns when to call this again. */
+uint64_t host__log_abandoned(struct host *h, uint64_t now_us);
+void host__free_abandoned(struct host *h);
 
 /* calls.c */
 void host__call(struct host *h, const struct jsl_node_request *request);
@@ -230,6 +241,9 @@ void host__free_instances(struct host *h);
 bool host__log_key(const struct host *h, const char *name, uint64_t owner,
 		   uint64_t identity, struct jsl_logs_key *ret_key);
 void host__free_logs(struct host *h);
+/** Add a note to the log of the version @number. @request_id may be NULL. */
+void host__log_version(const struct host *h, uint64_t number, const char *request_id,
+		       const char *text);
 /** Add the encoded Note of a gateway to the log of its function. */
 void host__log_note(const struct host *h, struct jsl_bytes encoded);
 void host__log_init(struct host_instance *i);
@@ -254,6 +268,12 @@ void host__log_failure(struct host_instance *i, const char *request_id,
 void host__count_wake(struct host *h, uint64_t wake_us);
 
 /* problems.c */
+/** A waiting call of the version @number has timed out, or its client has left. */
+void host__note_lost_call(struct host *h, uint64_t now_us, uint64_t number,
+			  uint64_t waited_us);
+/** @i has ended with @status, which is not the fault of the worker. */
+void host__note_end(const struct host_instance *i, uint64_t now_us,
+		    enum jsl_status status);
 /** Report the problems of functions if that is due. Returns when to call this again. */
 uint64_t host__diagnose(struct host *h, uint64_t now_us);
 

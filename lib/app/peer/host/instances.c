@@ -94,6 +94,7 @@ static void on_degraded(void *arg, const char *why)
 
 	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
 			"the instance will be replaced: ", why, NULL);
+	i->is_out_of_memory = strcmp(why, JSL_INSTANCE_OUT_OF_MEMORY) == 0;
 	jsl_pool_degraded(i->host->pool, i->pooled);
 	host__act(i->host, jsl_now_us());
 }
@@ -198,6 +199,8 @@ static void end(struct host_instance *i, uint64_t now_us, const struct jsl_resul
 				"the instance did not start: ", why->message,
 				why->detail);
 	}
+	if (!is_fault_of_worker(why->status))
+		host__note_end(i, now_us, why->status);
 	jsl_pool_ended(h->pool, now_us, i->pooled, is_fault_of_worker(why->status));
 }
 

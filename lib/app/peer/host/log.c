@@ -94,28 +94,41 @@ void host__free_logs(struct host *h)
 	jsl_logs_free(h->logs);
 }
 
+void host__log_version(const struct host *h, uint64_t number, const char *request_id,
+		       const char *text)
+{
+	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
+	struct jsl_logs_entry entry = {.time_us = jsl_wall_us(),
+				       .worker = h->owner->self->id,
+				       .stream = FUNCTIONS__STREAM__NOTE,
+				       .request_id = request_id,
+				       .text = {text, strlen(text)}};
+	const struct host_version *v = host__version(h, number);
+	struct jsl_function_log *log = NULL;
+	struct jsl_logs_key key;
+
+	/* The worker may have the code before the endpoint, or only the endpoint. */
+	if (v != NULL && v->has_log_key) {
+		entry.version = v->settings.version;
+		log = jsl_logs_open(h->logs, &v->log_key);
+	} else if (e != NULL && host__log_key(h, e->name, e->owner, e->identity, &key)) {
+		entry.version = e->version;
+		log = jsl_logs_open(h->logs, &key);
+	}
+	if (log != NULL)
+		jsl_logs_append(log, entry);
+	jsl_logs_close(log);
+}
+
 void host__log_note(const struct host *h, struct jsl_bytes encoded)
 {
 	ProtobufCBinaryData bytes = {encoded.len, (uint8_t *)encoded.data};
 	jsl_autorelease Functions__Note *note = NULL;
-	struct jsl_logs_entry entry = {.time_us = jsl_wall_us(),
-				       .worker = h->owner->self->id,
-				       .stream = FUNCTIONS__STREAM__NOTE};
-	const struct host_version *v;
-	struct jsl_function_log *log;
 
 	if (encoded.len <= JSL_LOGS_TEXT_MAX)
 		note = jsl_store_unpack(&functions__note__descriptor, bytes);
-	v = note != NULL ? host__version(h, note->number) : NULL;
-	if (v == NULL || !v->has_log_key)
-		return;
-	entry.version = v->settings.version;
-	entry.request_id = note->request_id;
-	entry.text = (struct jsl_bytes){note->text, strlen(note->text)};
-	log = jsl_logs_open(h->logs, &v->log_key);
-	if (log != NULL)
-		jsl_logs_append(log, entry);
-	jsl_logs_close(log);
+	if (note != NULL)
+		host__log_version(h, note->number, note->request_id, note->text);
 }
 
 /* ---- the log of an instance ---- */

@@ -53,6 +53,18 @@ static void put_counters(const struct host *h, struct evbuffer *out)
 			     answers, h->answers, JSL_COUNT(answers));
 }
 
+static void put_abandoned(const struct host *h, struct evbuffer *out)
+{
+	static const char *const states[HOST_ABANDONED_STATES] = {
+		[HOST_WAS_WAITING] = "waiting",
+		[HOST_WAS_RUNNING] = "running",
+	};
+
+	jsl_metrics_counters(out, "instance_calls_abandoned_total",
+			     "Calls whose client left before the response, by state",
+			     "state", states, h->abandoned, JSL_COUNT(states));
+}
+
 static void put_streams(const struct host *h, struct evbuffer *out, uint32_t open)
 {
 	static const char *const ends[HOST_STREAM_ENDS] = {
@@ -127,4 +139,5 @@ void host_metrics(const struct host *h, struct evbuffer *out)
 	put_sleeps(h, out, s.image_bytes);
 	put_logs(h, out);
 	put_counters(h, out);
+	put_abandoned(h, out);
 }

@@ -12,6 +12,82 @@
 
 #define PAUSE_US UINT64_C(1000000) /* between two rounds */
 
+/* Clients also leave for their own reasons, so a shorter wait is no sign of overload. */
+#define LONG_WAIT_US UINT64_C(250000)
+
+/* ---- incidents ---- */
+
+static void add_incident(struct host *h, uint64_t now_us, uint64_t number,
+			 enum jsl_incident incident)
+{
+	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
+
+	if (e == NULL)
+		return;
+	(void)jsl_incidents_add(&h->diagnosis.incidents, now_us, e, incident);
+	host__schedule(h, h->diagnose_us);
+}
+
+void host__note_lost_call(struct host *h, uint64_t now_us, uint64_t number,
+			  uint64_t waited_us)
+{
+	enum jsl_pool_rejection shortage =
+		jsl_pool_version_info(h->pool, number).shortage;
+
+	if (shortage == JSL_POOL_NO_MEMORY)
+		add_incident(h, now_us, number, JSL_INCIDENT_WAITED_FOR_MEMORY);
+	else if (shortage == JSL_POOL_OWNER_LIMIT)
+		add_incident(h, now_us, number, JSL_INCIDENT_WAITED_FOR_QUOTA);
+	else if (jsl_pool_room(h->pool, number).ready == 0)
+		add_incident(h, now_us, number, JSL_INCIDENT_WAITED_FOR_START);
+	else if (waited_us >= LONG_WAIT_US)
+		add_incident(h, now_us, number, JSL_INCIDENT_WAITED_FOR_SLOT);
+}
+
+/* JSL_INCIDENTS stands for an ordinary end. */
+static enum jsl_incident incident_of_end(const struct host_instance *i,
+					 enum jsl_status status)
+{
+	if (i->is_out_of_memory || status == JSL_STATUS_MEMORY_LIMIT)
+		return JSL_INCIDENT_OUT_OF_MEMORY;
+	if (status == JSL_STATUS_TIME_LIMIT)
+		return JSL_INCIDENT_TIME_LIMIT;
+	if (status != JSL_STATUS_OK)
+		return JSL_INCIDENT_CRASH;
+	switch (i->stop) {
+	case JSL_POOL_STOP_EVICTED: return JSL_INCIDENT_EVICTED_FOR_MEMORY;
+	case JSL_POOL_STOP_DISPLACED: return JSL_INCIDENT_EVICTED_FOR_QUOTA;
+	case JSL_POOL_STOP_NO_DISK: return JSL_INCIDENT_EVICTED_FOR_DISK;
+	case JSL_POOL_STOP_SLEEPERS: return JSL_INCIDENT_EVICTED_FOR_SLEEPERS;
+	default: return JSL_INCIDENTS;
+	}
+}
+
+void host__note_end(const struct host_instance *i, uint64_t now_us,
+		    enum jsl_status status)
+{
+	enum jsl_incident incident = incident_of_end(i, status);
+
+	/* A failed start is a problem of its own, and a failed wake is the worker's. */
+	if (status != JSL_STATUS_OK && (!i->ready || i->sleep.waking_since_us != 0))
+		return;
+	if (incident != JSL_INCIDENTS)
+		add_incident(i->host, now_us, i->version->settings.number, incident);
+}
+
+/* With a concurrency of 1, a single slow call holds all slots, but delays nobody. */
+static void note_blockage(struct host *h, uint64_t now_us, const Store__Endpoint *e)
+{
+	if (e->concurrency == 1 && jsl_pool_stats(h->pool, e->number).waiting == 0)
+		return;
+	if (jsl_incidents_add(&h->diagnosis.incidents, now_us, e, JSL_INCIDENT_BLOCKED))
+		host__log_version(h, e->number, NULL,
+				  "all slots are held by calls that use hardly any CPU, "
+				  "as with long polling: raise --concurrency");
+}
+
+/* ---- rounds ---- */
+
 static bool has_worker(const struct jsl_node_info *members, size_t n,
 		       const Store__Endpoint *e)
 {
@@ -47,6 +123,8 @@ static void examine(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 		facts.health_path_fails =
 			facts.pool.unhealthy > 0 && health_path_fails(h, v);
 	}
+	if (facts.pool.blocked_on_io)
+		note_blockage(h, now_us, e);
 	diagnosis_examine(&h->diagnosis, now_us, &facts);
 }
 
@@ -70,6 +148,7 @@ static Store__FunctionProblems *find_problems(struct host *h, uint64_t now_us)
 uint64_t host__diagnose(struct host *h, uint64_t now_us)
 {
 	Store__FunctionProblems *problems;
+	uint64_t expiry_us;
 
 	if (now_us < h->diagnose_us)
 		return h->diagnose_us;
@@ -78,5 +157,6 @@ uint64_t host__diagnose(struct host *h, uint64_t now_us)
 	if (problems == NULL)
 		return h->diagnose_us;
 	jsl_store_set_problems(h->store, problems);
-	return diagnosis_is_provisional(&h->diagnosis) ? h->diagnose_us : UINT64_MAX;
+	expiry_us = jsl_incidents_expire(&h->diagnosis.incidents, now_us);
+	return diagnosis_is_provisional(&h->diagnosis) ? h->diagnose_us : expiry_us;
 }

@@ -2,6 +2,8 @@
 /* Lists of the problems of functions; see problems.h. */
 
 #include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -15,6 +17,12 @@ static const char *const code_names[JSL_FUNCTION_PROBLEM_CODES] = {
 	[JSL_FUNCTION_PROBLEM(UNHEALTHY)] = "function_unhealthy",
 	[JSL_FUNCTION_PROBLEM(SCHEDULE_FAILING)] = "schedule_failing",
 	[JSL_FUNCTION_PROBLEM(SCHEDULE_REFUSED)] = "schedule_refused",
+	[JSL_FUNCTION_PROBLEM(REFUSING_CALLS)] = "function_refusing_calls",
+	[JSL_FUNCTION_PROBLEM(LOSING_CALLS)] = "function_losing_calls",
+	[JSL_FUNCTION_PROBLEM(BLOCKED)] = "function_blocked",
+	[JSL_FUNCTION_PROBLEM(CRASHING)] = "function_crashing",
+	[JSL_FUNCTION_PROBLEM(OUT_OF_MEMORY)] = "function_out_of_memory",
+	[JSL_FUNCTION_PROBLEM(EVICTED)] = "function_evicted",
 };
 
 const char *jsl_function_problem_str(Store__FunctionProblem__Code code)
@@ -38,6 +46,22 @@ int jsl_function_problems_add(struct jsl_order *all, uint64_t key,
 		return 0;
 	jsl_store_release(copy);
 	return -ENOMEM;
+}
+
+int jsl_function_problems_add_of(struct jsl_order *all, const Store__Endpoint *e,
+				 Store__FunctionProblem__Code code, const char *text)
+{
+	Store__FunctionProblem p = STORE__FUNCTION_PROBLEM__INIT;
+	char message[JSL_FUNCTION_PROBLEM_TEXT_MAX];
+
+	snprintf(message, sizeof(message), "%.*s@%" PRIu64 " %s", JSL_STORE_TEXT_MAX,
+		 e->name, e->version, text);
+	p.code = code;
+	p.function = e->name;
+	p.owner = e->owner;
+	p.number = e->number;
+	p.message = message;
+	return jsl_function_problems_add(all, 0, &p);
 }
 
 void jsl_function_problems_clear(struct jsl_order *all)

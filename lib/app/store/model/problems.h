@@ -3,7 +3,7 @@
 #define JSL_STORE_MODEL_PROBLEMS_H
 
 /*
- * Lists of the problems of functions (W18). Workers and the leader collect problems in a
+ * Lists of the problems of functions (W18). All nodes collect problems in a
  * struct jsl_order, and send a bounded selection of them. A list of NULL is empty.
  */
 
@@ -11,7 +11,7 @@
 #include "app/store/model/order.h"
 
 #define JSL_FUNCTION_PROBLEM(code)    STORE__FUNCTION_PROBLEM__CODE__##code
-#define JSL_FUNCTION_PROBLEM_CODES    (JSL_FUNCTION_PROBLEM(SCHEDULE_REFUSED) + 1)
+#define JSL_FUNCTION_PROBLEM_CODES    (JSL_FUNCTION_PROBLEM(EVICTED) + 1)
 #define JSL_FUNCTION_PROBLEM_TEXT_MAX 800 /* bytes of a message */
 
 #define JSL_FUNCTION_PROBLEMS_OF_WORKER	 500 /* in a report to the leader */
@@ -27,6 +27,9 @@ bool jsl_function_problem_matches(const Store__FunctionProblem *a,
 /** Adds a copy of @problem under @key. Returns 0 or -ENOMEM. */
 int jsl_function_problems_add(struct jsl_order *all, uint64_t key,
 			      const Store__FunctionProblem *problem);
+/** Likewise under 0, for a problem of @e whose message is "NAME@VERSION " and @text. */
+int jsl_function_problems_add_of(struct jsl_order *all, const Store__Endpoint *e,
+				 Store__FunctionProblem__Code code, const char *text);
 /** Frees the problems of @all, and leaves it empty. */
 void jsl_function_problems_clear(struct jsl_order *all);
 
