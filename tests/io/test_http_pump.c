@@ -697,6 +697,124 @@ START_TEST(streams_have_their_own_quota)
 }
 END_TEST
 
+static struct client callers[160];
+static size_t n_callers, n_refused;
+
+static void count_refusal(void *arg, uint64_t version, enum jsl_resource resource)
+{
+	(void)arg;
+	ck_assert(version == s.pass.target.version && resource == JSL_RESOURCE_CALLS);
+	n_refused++;
+}
+
+static void start_with_quota(uint32_t calls_max)
+{
+	start(NEVER_MS);
+	ledger.capacity[JSL_RESOURCE_CONNECTIONS] = 1000;
+	ledger.capacity[JSL_RESOURCE_CALLS] = 500;
+	s.pass.calls_max = calls_max;
+	s.pass.target.on_refused = count_refusal;
+}
+
+/* Sends @request to @function until it is refused. Returns how often it was admitted. */
+static size_t flood(uint64_t function, const char *request)
+{
+	size_t before = n_callers;
+
+	s.pass.target.function = function;
+	n_refused = 0;
+	for (;;) {
+		s.pass.target.version++;
+		dial(request);
+		RUN_UNTIL(s.base, s.held != NULL || n_refused > 0);
+		if (s.held == NULL)
+			return n_callers - before;
+		ck_assert_uint_lt(n_callers, JSL_COUNT(callers));
+		callers[n_callers++] = park().client;
+	}
+}
+
+static void finish_flood(void)
+{
+	while (n_callers > 0)
+		client_close(&callers[--n_callers]);
+	finish();
+}
+
+START_TEST(an_only_function_gets_all_calls_of_its_owner)
+{
+	start_with_quota(128);
+	ck_assert_uint_eq(flood(1, GET("")), 128);
+	finish_flood();
+}
+END_TEST
+
+START_TEST(flooded_functions_leave_calls_to_their_siblings)
+{
+	static const size_t admitted[] = {96, 7, 5, 4, 4, 3, 2, 2};
+
+	start_with_quota(128);
+	s.pass.target.has_siblings = true;
+	for (size_t i = 0; i < JSL_COUNT(admitted); i++)
+		ck_assert_uint_eq(flood(i + 1, GET("")), admitted[i]);
+	ck_assert_uint_eq(flood(1, GET("")), 0);
+	ck_assert_ptr_nonnull(strstr(client_hear(&c, 0), "raise the key's field calls"));
+	ck_assert(has_heard("RateLimit: \"calls\""));
+	finish_flood();
+}
+END_TEST
+
+START_TEST(functions_of_the_administrators_leave_calls_too)
+{
+	start_with_quota(0);
+	ledger.capacity[JSL_RESOURCE_CALLS] = 48; /* 40 for strangers */
+	s.pass.sponsor = NULL;
+	s.pass.target.has_siblings = true;
+	ck_assert_uint_eq(flood(1, GET("")), 30);
+	ck_assert_ptr_nonnull(strstr(client_hear(&c, 0), "HTTP/1.1 503"));
+	ck_assert_uint_eq(flood(2, GET("")), 2);
+	finish_flood();
+}
+END_TEST
+
+START_TEST(a_request_for_events_is_a_stream_while_it_waits)
+{
+	static const char request[] = GET("Accept: text/event-stream\r\n");
+
+	start_with_quota(2);
+	s.pass.streaming.streams_max = 20;
+	ck_assert_uint_eq(flood(1, GET("Accept: */*\r\n")), 2);
+	s.pass.streaming.detaches = false;
+	ck_assert_uint_eq(flood(1, request), 0);
+	s.pass.streaming.detaches = true;
+	ck_assert_uint_eq(flood(1, request), 20);
+	finish_flood();
+}
+END_TEST
+
+START_TEST(a_complete_upload_outlives_its_client)
+{
+	start(NEVER_MS);
+	s.pass.streaming.is_eager = true;
+	for (int resets = 0; resets < 2; resets++) {
+		const struct linger linger = {.l_onoff = resets};
+
+		call(POST("Content-Length: 5\r\n"));
+		client_say(&c, "whole");
+		RUN_UNTIL(s.base, peek() == 1);
+		setsockopt(c.fd, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger));
+		client_close(&c);
+		RUN_UNTIL(s.base, s.gone > 0 || jsl_http_has_left(s.held));
+		ck_assert(s.gone == 0);
+		expect_upload("whole");
+		ck_assert_int_eq(peek(), 0);
+		respond_with_events();
+		expect_end(JSL_HTTP_END_GONE);
+	}
+	finish();
+}
+END_TEST
+
 START_TEST(dismissing_a_key_closes_the_streams_that_it_sponsors)
 {
 	start(NEVER_MS);
@@ -752,5 +870,10 @@ SUITE_MAIN("http pump", an_eager_body_is_passed_on_as_it_arrives,
 	   a_refused_upgrade_never_becomes_a_tunnel,
 	   each_direction_of_a_tunnel_ends_by_itself,
 	   only_a_half_closed_tunnel_has_a_timeout, streams_have_their_own_quota,
+	   an_only_function_gets_all_calls_of_its_owner,
+	   flooded_functions_leave_calls_to_their_siblings,
+	   functions_of_the_administrators_leave_calls_too,
+	   a_request_for_events_is_a_stream_while_it_waits,
+	   a_complete_upload_outlives_its_client,
 	   dismissing_a_key_closes_the_streams_that_it_sponsors,
 	   a_drain_closes_endless_streams_and_waits_for_downloads)

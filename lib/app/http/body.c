@@ -191,6 +191,35 @@ struct jsl_stream *jsl_http_call_stream(const struct jsl_http_req *req)
 	return req->upload.stream;
 }
 
+/* A call that has not asked for its body yet may still be waiting, and is dropped. */
+static bool is_delivering_whole_body(const struct jsl_http_req *req)
+{
+	const struct jsl_http__upload *u = &req->upload;
+
+	if (!u->is_stream || req->is_websocket || !is_complete(req) || req->status != 0)
+		return false;
+	return u->writer == NULL || jsl_stream_position(u->stream) > 0;
+}
+
+/*
+ * W6. The end of a complete body may still be on its way to the function, and the end of
+ * the request would cut it off. So the request stays, and keeps its charges.
+ */
+void jsl_http__lose_client(struct jsl_http_req *req)
+{
+	struct jsl_http__conn *c = req->conn;
+
+	if (is_delivering_whole_body(req))
+		req->upload.has_left = c->eof = true;
+	else
+		c->closing = true;
+}
+
+bool jsl_http_has_left(const struct jsl_http_req *req)
+{
+	return req->upload.has_left;
+}
+
 static size_t stream_room(const struct jsl_http__upload *u)
 {
 	int room = u->writer != NULL ? jsl_stream_room(u->writer) : 0;

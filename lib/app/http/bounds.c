@@ -17,6 +17,9 @@
 
 #define QUIET_US UINT64_C(60000000) /* between two reports of one key */
 
+#define RESERVED_PART 4 /* of an owner's calls, for its functions that have few */
+#define FREE_PART     4 /* of the free calls, which a function may have in that reserve */
+
 #define BULK_BYTES  2048 /* smaller pieces, as in a chat, need no larger window */
 #define WINDOW_PART 16	 /* of its client's free WINDOWS, which one stream may take */
 
@@ -62,10 +65,27 @@ struct jsl_account *jsl_http_account(const struct jsl_http_req *req)
 	return req->conn->place.account;
 }
 
-static void report(struct jsl_http *h, struct jsl_account *a, enum jsl_resource resource)
+static void tell_target(const struct jsl_http_req *req, enum jsl_resource resource)
 {
+	const struct jsl_http_target *t = &req->target;
+
+	if (t->on_refused != NULL)
+		t->on_refused(t->arg, t->version, resource);
+}
+
+static void report_crowding(const struct jsl_http_req *req, enum jsl_resource resource)
+{
+	tell_target(req, resource);
+	req->conn->http->stats.crowded_out++;
+}
+
+static void report(const struct jsl_http_req *req, enum jsl_resource resource)
+{
+	struct jsl_account *a = jsl_http_account(req);
+	struct jsl_http *h = req->conn->http;
 	uint64_t now_us = jsl_now_us();
 
+	tell_target(req, resource);
 	h->stats.over_bound[resource]++;
 	if (h->on_bound == NULL || !a->is_key || now_us < a->quiet_until_us)
 		return;
@@ -104,7 +124,7 @@ bool jsl_http_may_take(struct jsl_http_req *req, enum jsl_resource resource,
 	if (fits(a, resource, amount))
 		return true;
 	if (!is_at_fault(a, resource)) {
-		req->conn->http->stats.crowded_out++;
+		report_crowding(req, resource);
 		*s = (struct jsl_http_shortage){.status = 503};
 		snprintf(s->detail, sizeof(s->detail),
 			 "other clients leave this gateway no room for more %s: try "
@@ -115,13 +135,75 @@ bool jsl_http_may_take(struct jsl_http_req *req, enum jsl_resource resource,
 				 : "");
 		return false;
 	}
-	report(req->conn->http, a, resource);
+	report(req, resource);
 	*s = (struct jsl_http_shortage){.status = 429, .bound = bounds[resource].name};
 	snprintf(s->detail, sizeof(s->detail),
 		 "the key has %" PRIu64 " %s at this gateway, and may have %" PRIu64
 		 " now: %s",
 		 a->held[resource], bounds[resource].unit, jsl_account_bound(a, resource),
 		 bounds[resource].remedy);
+	return false;
+}
+
+static const char *remedy_of_caller(enum jsl_resource calls)
+{
+	return calls == JSL_RESOURCE_CALLS ? "send fewer at once"
+					   : "look for a loop of calls";
+}
+
+/* True if the account of @req has at least @n open calls of the same function. */
+static bool function_has(const struct jsl_http_req *req, enum jsl_resource calls,
+			 uint64_t n)
+{
+	jsl_list_foreach (it, &jsl_http_account(req)->charges[calls]) {
+		const struct jsl_http__conn *c =
+			jsl_container_of(it, struct jsl_http__conn, call.list);
+
+		if (c->req.target.function == req->target.function && --n == 0)
+			return true;
+	}
+	return false;
+}
+
+/*
+ * Within the reserve, the limit of a function shrinks with the free calls, so each
+ * further function that is flooded leaves most of them. At least one call is free here.
+ */
+static bool crowds_siblings(const struct jsl_http_req *req, enum jsl_resource calls,
+			    uint32_t calls_max)
+{
+	const struct jsl_account *a = jsl_http_account(req);
+	uint64_t limit = jsl_account_bound(a, calls), unused;
+
+	if (calls_max > 0)
+		limit = jsl_min(limit, calls_max);
+	unused = limit - a->held[calls];
+	return unused <= limit / RESERVED_PART &&
+	       function_has(req, calls, (unused + FREE_PART - 1) / FREE_PART);
+}
+
+static bool function_may_call(struct jsl_http_req *req, uint32_t calls_max,
+			      struct jsl_http_shortage *s)
+{
+	enum jsl_resource calls = jsl_http__calls_of(req->conn);
+	const struct jsl_account *a = jsl_http_account(req);
+	bool has_quota = calls_max > 0 && calls_max <= jsl_account_bound(a, calls);
+
+	if (!req->target.has_siblings || !crowds_siblings(req, calls, calls_max))
+		return true;
+	if (is_at_fault(a, calls)) {
+		report(req, calls);
+		*s = (struct jsl_http_shortage){.status = 429,
+						.bound = bounds[calls].name};
+	} else {
+		report_crowding(req, calls);
+		*s = (struct jsl_http_shortage){.status = 503};
+	}
+	snprintf(s->detail, sizeof(s->detail),
+		 "the function has too many %s at this gateway, and the rest are "
+		 "reserved for its owner's other functions: %s, or raise %s",
+		 bounds[calls].unit, remedy_of_caller(calls),
+		 has_quota ? "the key's field calls" : "connections in gateway-limits");
 	return false;
 }
 
@@ -133,16 +215,15 @@ bool jsl_http__may_call(struct jsl_http_req *req, uint32_t calls_max,
 	struct jsl_http_shortage *s = ret_shortage;
 
 	if (calls_max == 0 || a->held[calls] < calls_max)
-		return jsl_http_may_take(req, calls, 1, s);
-	report(req->conn->http, a, calls);
+		return jsl_http_may_take(req, calls, 1, s) &&
+		       function_may_call(req, calls_max, s);
+	report(req, calls);
 	*s = (struct jsl_http_shortage){.status = 429, .bound = bounds[calls].name};
 	snprintf(s->detail, sizeof(s->detail),
 		 "the %s may have %" PRIu32
 		 " %s at this gateway: %s, or raise the key's field calls",
 		 req->is_stranger ? "key of the function's owner" : "key", calls_max,
-		 bounds[calls].unit,
-		 calls == JSL_RESOURCE_CALLS ? "send fewer at once"
-					     : "look for a loop of calls");
+		 bounds[calls].unit, remedy_of_caller(calls));
 	return false;
 }
 
@@ -180,6 +261,15 @@ void jsl_http__try_detach(struct jsl_http_req *req)
 	jsl_charge_release(&req->conn->call);
 }
 
+/* Subscribers reconnect together after a release, and EventSource never retries a 429. */
+bool jsl_http__detach_subscriber(struct jsl_http_req *req)
+{
+	if (req->streaming.detaches && !jsl_http__has_body(&req->head) &&
+	    jsl_http_wants_events(req))
+		jsl_http__try_detach(req);
+	return is_detached(req);
+}
+
 bool jsl_http__detach(struct jsl_http_req *req, struct jsl_http_shortage *ret_shortage)
 {
 	struct jsl_http_shortage *s = ret_shortage;
@@ -189,7 +279,7 @@ bool jsl_http__detach(struct jsl_http_req *req, struct jsl_http_shortage *ret_sh
 		return true;
 	if (!jsl_http_may_take(req, JSL_RESOURCE_STREAMS, 1, s))
 		return false;
-	report(req->conn->http, jsl_http_account(req), JSL_RESOURCE_STREAMS);
+	report(req, JSL_RESOURCE_STREAMS);
 	*s = (struct jsl_http_shortage){.status = 429,
 					.bound = bounds[JSL_RESOURCE_STREAMS].name};
 	snprintf(s->detail, sizeof(s->detail),

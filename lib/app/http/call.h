@@ -45,6 +45,17 @@ struct jsl_http_streaming {
 	uint32_t idle_ms;
 };
 
+/** The function that a call goes to. All zero: it is unknown. */
+struct jsl_http_target {
+	uint64_t function; /* the same for all its versions */
+	uint64_t version;
+	/* The call is charged to the function's owner, who has further functions. */
+	bool has_siblings;
+	/* The server refuses the call for a lack of @resource. May be NULL. */
+	void (*on_refused)(void *arg, uint64_t version, enum jsl_resource resource);
+	void *arg;
+};
+
 /** The decision of a gate. */
 struct jsl_http_pass {
 	int status;	    /* of the refusal; 0 admits the call */
@@ -55,6 +66,7 @@ struct jsl_http_pass {
 	const uint8_t *sponsor;
 	uint32_t calls_max; /* the most open calls of the charged key; 0: no such bound */
 	struct jsl_http_streaming streaming;
+	struct jsl_http_target target;
 };
 
 #define JSL_HTTP_REFUSAL(status_, code_, detail_) \
@@ -121,9 +133,13 @@ bool jsl_http_is_websocket(const struct jsl_http_req *req);
  * first asks for bytes.
  *
  * If the body is late, cut, malformed or too large, the stream fails and the request is
- * gone. The stream also fails if the response ends before the body does.
+ * gone. The stream also fails if the response ends before the body does. After a complete
+ * body, a client that leaves does not end the request before its response begins.
  */
 struct jsl_stream *jsl_http_call_stream(const struct jsl_http_req *req);
+
+/** True if the client has left such a request, so that nobody gets the response. */
+bool jsl_http_has_left(const struct jsl_http_req *req);
 
 /** The reason why a streamed response has ended. */
 enum jsl_http_end {

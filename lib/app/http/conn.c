@@ -134,6 +134,7 @@ static int check_request(struct jsl_http__conn *c, const struct jsl_http_pass *p
 
 	req->match.is_known |= req->is_call;
 	req->is_stranger = pass->is_stranger;
+	req->target = pass->target;
 	if (c->service != NULL && pass->sponsor != NULL) {
 		req->match.key_status = 200;
 		memcpy(req->match.key, pass->sponsor, sizeof(req->match.key));
@@ -181,6 +182,8 @@ static bool charge_connection(struct jsl_http__conn *c, const struct jsl_http_pa
 {
 	if (c->req.is_websocket && c->req.streaming.detaches)
 		return jsl_http__detach_or_refuse(&c->req);
+	if (jsl_http__detach_subscriber(&c->req))
+		return true;
 	return (!c->req.is_call || charge_call(c, pass->calls_max)) && charge_request(c);
 }
 
@@ -382,6 +385,13 @@ static bool write_answer(struct jsl_http__conn *c)
 
 /* ---- a client that leaves ---- */
 
+/* Two FINs are a hangup too, but the tunnel has yet to pass on the last bytes. */
+static bool is_reset(const struct jsl_http__conn *c)
+{
+	return (jsl_http__hangups(c) &
+		(POLLERR | (c->req.pump.sent_fin ? 0 : POLLHUP))) != 0;
+}
+
 /*
  * A FIN comes from a client that has left, and also from one that only shuts down its
  * sending side. Only the first answers new data with a reset. So the server sends a byte
@@ -393,7 +403,7 @@ static void check_client(struct jsl_http__conn *c)
 	struct jsl_http_req *req = &c->req;
 
 	/* An incomplete request may get no answer, or first a 100 Continue. */
-	if (req->body.state == JSL_HTTP__COMPLETE &&
+	if (req->body.state == JSL_HTTP__COMPLETE && !is_reset(c) &&
 	    (c->eof || (jsl_http__hangups(c) & POLLRDHUP) != 0)) {
 		if ((req->checks & (req->checks - 1)) == 0)
 			jsl_http__add_probe(req);
@@ -402,9 +412,8 @@ static void check_client(struct jsl_http__conn *c)
 			jsl_http__conn_wake(c); /* the pump must see the output drain */
 		jsl_http__flush(c);
 	}
-	/* Two FINs are a hangup too, but the tunnel has yet to pass on the last bytes. */
-	c->closing |= (jsl_http__hangups(c) &
-		       (POLLERR | (req->pump.sent_fin ? 0 : POLLHUP))) != 0;
+	if (is_reset(c))
+		jsl_http__lose_client(req);
 }
 
 /*
@@ -544,7 +553,9 @@ static size_t receive_once(struct jsl_http__conn *c)
 	n = jsl_http__receive(c, buf, size);
 	if (n == -EAGAIN)
 		return 0;
-	if (n < 0 || (n == 0 && c->phase == JSL_HTTP__LINGERING)) {
+	if (n == -ECONNRESET) {
+		jsl_http__lose_client(&c->req);
+	} else if (n < 0 || (n == 0 && c->phase == JSL_HTTP__LINGERING)) {
 		c->closing = true;
 	} else if (n == 0) {
 		c->eof = true;

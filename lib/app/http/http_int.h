@@ -126,6 +126,7 @@ struct jsl_http__window {
 /** The client's bytes as the stream of a call. */
 struct jsl_http__upload {
 	bool is_stream;			  /* also after its end */
+	bool has_left;			  /* the client, after the whole body */
 	struct jsl_stream *stream;	  /* until the response begins */
 	struct jsl_stream_writer *writer; /* NULL: further content is discarded */
 	struct jsl_http__window window;
@@ -161,6 +162,7 @@ struct jsl_http_req {
 	bool is_stranger;    /* and admitted it without a credential */
 
 	struct jsl_http_streaming streaming; /* from the pass of a call */
+	struct jsl_http_target target;	     /* likewise */
 	bool is_websocket;
 	struct jsl_http__upload upload;
 	struct jsl_http__pump pump;
@@ -325,6 +327,9 @@ size_t jsl_http__upload_room(const struct jsl_http_req *req);
 /** Let new @bytes bypass the input buffer. Returns how many of them were taken. */
 size_t jsl_http__upload_directly(struct jsl_http_req *req, struct jsl_http__str bytes);
 
+/** The client has reset the connection, which ends unless the stream needs it. */
+void jsl_http__lose_client(struct jsl_http_req *req);
+
 /** Release the stream. It fails unless it has ended. */
 void jsl_http__upload_close(struct jsl_http_req *req);
 
@@ -424,6 +429,9 @@ bool jsl_http__may_call(struct jsl_http_req *req, uint32_t calls_max,
 
 /** Count a call as one of STREAMS from now on, if its pass and the limits allow that. */
 void jsl_http__try_detach(struct jsl_http_req *req);
+
+/** The same for a new call that asks for an event stream. True if it is counted so. */
+bool jsl_http__detach_subscriber(struct jsl_http_req *req);
 
 /** The same for a call that must be counted so. Returns as jsl_http_may_take(). */
 bool jsl_http__detach(struct jsl_http_req *req, struct jsl_http_shortage *ret_shortage);
