@@ -273,7 +273,8 @@ START_TEST(bounds_the_labels_of_metrics)
 	for (int i = 0; i < JSL_COUNTS_LABELS + 7; i++) {
 		snprintf(name, sizeof(name), "f%d", i);
 		jsl_counts_add(&counts, jsl_counts_open(&counts, &e), 200, false, 1);
-		jsl_counts_add_wake(&counts, jsl_counts_open(&counts, &e));
+		jsl_counts_add_event(&counts, jsl_counts_open(&counts, &e),
+				     JSL_CALL_WOKEN);
 	}
 	jsl_counts_metrics(&counts, buf);
 	evbuffer_add(buf, "", 1);

@@ -180,6 +180,24 @@ START_TEST(w1_hosting_raises_only_the_automatic_quota_of_instances)
 }
 END_TEST
 
+START_TEST(versions_do_not_count_as_further_functions_of_an_owner)
+{
+	uint64_t owner;
+
+	begin();
+	make_key("k", 10);
+	deploy("k", "f", 1);
+	deploy("k", "f", 2);
+	deploy(NULL, "other", 1);
+	owner = find(SECOND, "f")->owner;
+	ck_assert(!jsl_catalog_owns_several(sim_catalog(SECOND), owner));
+	deploy("k", "g", 1);
+	ck_assert(jsl_catalog_owns_several(sim_catalog(SECOND), owner));
+	ck_assert(!jsl_catalog_owns_several(sim_catalog(SECOND), 0));
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(w1_a_new_leader_sends_nothing_to_a_current_catalog)
 {
 	begin();
@@ -398,6 +416,7 @@ END_TEST
 SUITE_MAIN("catalogs", w1_has_the_listed_versions, w1_a_change_waits_for_a_slow_gateway,
 	   w1_endpoints_follow_the_key_of_their_owner,
 	   w1_hosting_raises_only_the_automatic_quota_of_instances,
+	   versions_do_not_count_as_further_functions_of_an_owner,
 	   w1_a_new_leader_sends_nothing_to_a_current_catalog,
 	   w1_a_leader_of_another_release_sends_all_endpoints,
 	   w1_a_node_that_was_cut_off_catches_up,

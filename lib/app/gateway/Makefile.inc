@@ -100,6 +100,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/stats/counts.c %D%/stats/counts.h \
 	%D%/stats/job_stats.c %D%/stats/job_stats.h \
 	%D%/stats/problems.c %D%/stats/problems.h \
+	%D%/stats/refusals.c %D%/stats/refusals.h \
 	%D%/web/asset.c %D%/web/asset.h \
 	%D%/web/codemirror.c %D%/web/codemirror.h \
 	%D%/web/page.c %D%/web/page.h \

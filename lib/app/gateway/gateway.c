@@ -27,6 +27,7 @@
 #include "app/gateway/invoke/streams.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/routes.h"
+#include "app/gateway/stats/refusals.h"
 #include "app/gateway/web/page.h"
 #include "app/store/model/limits.h"
 #include "base/cleanup.h"
@@ -235,7 +236,8 @@ static bool init_calls(struct jsl_gateway *g)
 	jsl_counts_init(&g->counts, catalog, g->history, seed);
 	jsl_streams_init(g);
 	g->dropped_headers = jsl_dropped_headers_new(catalog);
-	return g->dropped_headers != NULL;
+	g->refusals = jsl_refusals_new(g->base, g->store_client, &g->counts);
+	return g->dropped_headers != NULL && g->refusals != NULL;
 }
 
 static bool init_page(struct jsl_gateway *g, const struct jsl_gateway_opts *opts)
@@ -360,6 +362,7 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	jsl_sampler_free(g->sampler);
 	jsl_invoker_free(g->invoker);
 	jsl_dropped_headers_free(g->dropped_headers);
+	jsl_refusals_free(g->refusals);
 	jsl_streams_deinit(g);
 	jsl_counts_deinit(&g->counts);
 	jsl_history_free(g->history);

@@ -6,12 +6,15 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.LinkedList;
+import java.util.List;
 import java.util.Timer;
 
 /** A handler or server that behaves as $MOOD says, and responds with that variable. */
 public class Moody implements HttpHandler {
 	private final String mood = System.getenv().getOrDefault("MOOD", "fine");
 	private final Timer namedThread = new Timer("timer of " + mood, true);
+	private final List<byte[]> leak = new LinkedList<>();
 
 	public Moody() throws InterruptedException {
 		if (mood.equals("bad")) {
@@ -44,6 +47,14 @@ public class Moody implements HttpHandler {
 
 	@Override
 	public void handle(HttpExchange exchange) throws IOException {
+		if (mood.equals("quitting")) {
+			System.exit(0);
+		}
+		if (mood.equals("leaky")) {
+			for (int i = 0; i < 100; i++) {
+				leak.add(new byte[100_000]);
+			}
+		}
 		exchange.sendResponseHeaders(isWell() ? 200 : 500, mood.length());
 		try (var body = exchange.getResponseBody()) {
 			body.write(mood.getBytes());

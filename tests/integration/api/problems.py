@@ -50,6 +50,16 @@ def await_warning(function: str, code: str) -> str:
     return found[code]
 
 
+def call_until_warning(code: str, *functions: str) -> str:
+    """Calls the functions in turn, until the first one has this warning and no other."""
+    def call() -> dict[str, str]:
+        for function in functions:
+            admin.send("POST", f"/fn/{function}")
+        return warnings(functions[0])
+
+    return wait_for(code, call, lambda found: list(found) == [code])[code]
+
+
 def await_no_warning(function: str) -> None:
     wait_for("no warning", lambda: warnings(function), lambda codes: not codes)
 
@@ -104,6 +114,38 @@ class Problems(unittest.TestCase):
         self.assertIn("starting", states("quiet"))
         self.assertIn("Moody.<init>", admin.ok("GET", "/functions/quiet/threads").text)
         self.assertNotRegex(cluster.logs(), r"function_\w+: quiet@")
+
+    def test_repeated_crashes(self) -> None:
+        self.deploy("quitter", server=True, env={"MOOD": "quitting"})
+        call_until_warning("function_crashing", "quitter")
+        admin.expect(200, "PUT", "/functions/quitter", {"env": {"MOOD": "fine"}})
+        await_no_warning("quitter")
+
+    def test_repeated_lack_of_memory(self) -> None:
+        fields: dict[str, Any] = {"env": {"MOOD": "leaky"},
+                                  "limits": {"memory_mb": 64, "wall_ms": 3000}}
+        self.deploy("handler", **fields)
+        self.deploy("server", server=True, **fields)
+        for name in "handler", "server":
+            self.assertIn("--memory-mb", call_until_warning("function_out_of_memory", name))
+
+    def test_repeated_evictions(self) -> None:
+        owner = admin.with_new_key("narrow", instances=1)
+        self.deploy("left", owner)
+        self.deploy("right", owner)
+        self.assertIn("--instances", call_until_warning("function_evicted", "left", "right"))
+
+    def test_a_new_leader_learns_of_refusals(self) -> None:
+        owner = admin.with_new_key("single", calls=1)
+        self.deploy("full", owner)
+        slow = owner.connect().begin("POST", "/fn/full", Content_Length="1")
+        self.addCleanup(slow.close)
+        wait_for("the warning",
+                 lambda: owner.send("GET", "/fn/full").status == 429 and warnings("full"))
+        restart_worker(SETTINGS)
+        problems = wait_for("the report",
+                            lambda: admin.retry("GET", "/functions/full").json.get("problems"))
+        self.assertEqual([p["code"] for p in problems], ["function_refusing_calls"])
 
     def test_schedules(self) -> None:
         owner = admin.with_new_key("blocked", hosting=True)

@@ -38,9 +38,15 @@ static void print_counts(const json_t *counts)
 {
 	const json_t *latency = json_object_get(counts, "latency_ms");
 	double sleeping = json_number_value(json_object_get(counts, "sleeping"));
+	double refused = json_number_value(json_object_get(counts, "refused"));
+	double abandoned = json_number_value(json_object_get(counts, "abandoned"));
 
 	if (sleeping > 0)
 		client_complain("sleeping instances: %.0f", sleeping);
+	if (refused + abandoned > 0)
+		client_complain("calls refused at this gateway: %.0f, abandoned by their "
+				"clients: %.0f",
+				refused, abandoned);
 	if (latency == NULL || json_is_null(latency))
 		return;
 	client_complain(

@@ -23,6 +23,7 @@
 #include "app/transfer/net.h"
 
 struct jsl_dropped_headers;
+struct jsl_refusals;
 struct jsl_invoker;
 struct jsl_page;
 struct jsl_sampler;
@@ -76,6 +77,7 @@ struct jsl_gateway {
 	struct event *store_timer;
 	struct jsl_invoker *invoker;
 	struct jsl_dropped_headers *dropped_headers;
+	struct jsl_refusals *refusals;
 	struct jsl_catalog_observer stream_observer;
 	struct jsl_list exchanges; /* of struct jsl_exchange */
 	struct event *hold_timer;  /* NULL: the gateway no longer holds requests */

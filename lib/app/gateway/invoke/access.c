@@ -12,6 +12,7 @@
 #include "app/gateway/core/auth.h"
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/hosts.h"
+#include "app/gateway/stats/refusals.h"
 #include "app/http/service.h"
 #include "base/clock.h"
 #include "base/util.h"
@@ -292,6 +293,32 @@ void jsl_access_judge_name(const struct jsl_gateway *g, const struct jsl_http_re
 
 /* ---- gates ---- */
 
+static bool is_charged_to_owner(const struct jsl_access *a)
+{
+	return a->pass.is_stranger ||
+	       a->endpoint->owner == (a->key != NULL ? a->key->number : 0);
+}
+
+struct jsl_http_pass jsl_access_pass(const struct jsl_gateway *g,
+				     const struct jsl_access *a)
+{
+	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
+	const Store__Endpoint *e = a->endpoint;
+	struct jsl_http_pass pass = a->pass;
+
+	if (pass.status != 0 || e == NULL)
+		return pass;
+	pass.target = (struct jsl_http_target){
+		.function = jsl_counts_id(&g->counts, e->owner, e->name).lo,
+		.version = e->number,
+		.has_siblings = is_charged_to_owner(a) &&
+				jsl_catalog_owns_several(catalog, e->owner),
+		.on_refused = jsl_refusals_on_shortage,
+		.arg = g->refusals,
+	};
+	return pass;
+}
+
 /* What raises the limit of a request body. */
 static const char *body_setting(const struct jsl_gateway *g, const Store__Endpoint *e)
 {
@@ -307,7 +334,7 @@ static struct jsl_http_pass pass_with_streams(const struct jsl_gateway *g,
 					      const struct jsl_access *a)
 {
 	const Store__Endpoint *e = a->endpoint;
-	struct jsl_http_pass pass = a->pass;
+	struct jsl_http_pass pass = jsl_access_pass(g, a);
 
 	if (pass.status != 0 || !jsl_endpoint_is_handler(e))
 		return pass;

@@ -54,6 +54,10 @@ bool jsl_access_knows_functions(const struct jsl_gateway *g, uint64_t now_us);
 /** True if a version of the function @name, or with NULL of any, is a handler. */
 bool jsl_access_has_handler(const struct jsl_gateway *g, const char *name);
 
+/** The pass of @a with its target, for a gate. */
+struct jsl_http_pass jsl_access_pass(const struct jsl_gateway *g,
+				     const struct jsl_access *a);
+
 /** The gate of /fn/ and of the functions' hosts. @arg: a struct jsl_route_binding. */
 bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
 		     struct jsl_http_pass *ret_pass);

@@ -10,6 +10,7 @@
 
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/call.h"
+#include "app/gateway/stats/refusals.h"
 #include "app/http/service.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
@@ -28,7 +29,11 @@ void jsl_call_record(struct jsl_exchange *x, struct jsl_call_context *c)
 {
 	int status = jsl_http_status(x->req);
 
-	if (c->began_us != 0 && status != 0)
+	if (c->began_us == 0)
+		return;
+	if (status == 0 || jsl_http_has_left(x->req))
+		jsl_counts_add_event(&x->gateway->counts, c->counts, JSL_CALL_ABANDONED);
+	else
 		jsl_counts_add(&x->gateway->counts, c->counts, c->failed ? 502 : status,
 			       c->cold, jsl_now_us() - c->began_us);
 	c->began_us = 0;
@@ -81,7 +86,10 @@ static void take_end(void *arg, const struct jsl_invocation_end *end)
 		c->invocation = NULL;
 	c->cold |= end->answer.cold;
 	if (end->answer.woken)
-		jsl_counts_add_wake(&x->gateway->counts, c->counts);
+		jsl_counts_add_event(&x->gateway->counts, c->counts, JSL_CALL_WOKEN);
+	if (end->answer.kind == JSL_ANSWER_FULL && !end->no_leader)
+		jsl_refusals_add(x->gateway->refusals, c->number,
+				 JSL_INCIDENT_NO_INSTANCE);
 	c->on_end(x, end);
 }
 

@@ -153,15 +153,16 @@ void jsl_counts_add(struct jsl_counts *c, struct jsl_key id, int status, bool co
 		add(&c->others, status, cold, us);
 }
 
-void jsl_counts_add_wake(struct jsl_counts *c, struct jsl_key id)
+void jsl_counts_add_event(struct jsl_counts *c, struct jsl_key id,
+			  enum jsl_call_event event)
 {
 	struct jsl_function_counts *f = get(c, id);
 
 	if (f == NULL)
 		return;
-	f->step.wakes++;
+	f->step.events[event]++;
 	if (f->label == JSL_COUNTS_LABELS)
-		c->others.wakes++;
+		c->others.events[event]++;
 }
 
 void jsl_counts_begin_stream(struct jsl_counts *c, struct jsl_key id)
@@ -208,7 +209,8 @@ static struct jsl_tally total(const struct jsl_function_counts *f)
 	t.calls += f->step.calls;
 	t.errors += f->step.errors;
 	t.cold_starts += f->step.cold_starts;
-	t.wakes += f->step.wakes;
+	for (size_t i = 0; i < JSL_CALL_EVENTS; i++)
+		t.events[i] += f->step.events[i];
 	for (size_t i = 0; i < JSL_COUNT(t.took); i++)
 		t.took[i] += f->step.took[i];
 	t.took_us += f->step.took_us;
@@ -284,11 +286,18 @@ json_t *jsl_counts_json(const struct jsl_counts *c, const Store__Endpoint *e,
 	const struct jsl_function_counts *f =
 		e != NULL ? get(c, jsl_counts_id(c, e->owner, e->name)) : NULL;
 	const struct jsl_tally t = f != NULL ? total(f) : (struct jsl_tally){0};
+	uint64_t refused = t.events[JSL_CALL_REFUSED],
+		 abandoned = t.events[JSL_CALL_ABANDONED];
+	json_t *o = json_pack("{s:o,s:o,s:o,s:o,s:o}", "calls", jsl_json_integer(t.calls),
+			      "errors", jsl_json_integer(t.errors), "cold_starts",
+			      jsl_json_integer(t.cold_starts), "latency_ms",
+			      latency_json(&t), "instances", jsl_json_integer(instances));
 
-	return json_pack("{s:o,s:o,s:o,s:o,s:o}", "calls", jsl_json_integer(t.calls),
-			 "errors", jsl_json_integer(t.errors), "cold_starts",
-			 jsl_json_integer(t.cold_starts), "latency_ms", latency_json(&t),
-			 "instances", jsl_json_integer(instances));
+	if (refused > 0)
+		jsl_json_set(&o, "refused", jsl_json_integer(refused));
+	if (abandoned > 0)
+		jsl_json_set(&o, "abandoned", jsl_json_integer(abandoned));
+	return o;
 }
 
 /* ---- metrics ---- */
@@ -326,7 +335,17 @@ static void put_cold_starts(struct evbuffer *out, const char *name,
 
 static void put_wakes(struct evbuffer *out, const char *name, const struct series *s)
 {
-	put_number(out, name, s, s->tally.wakes);
+	put_number(out, name, s, s->tally.events[JSL_CALL_WOKEN]);
+}
+
+static void put_refused(struct evbuffer *out, const char *name, const struct series *s)
+{
+	put_number(out, name, s, s->tally.events[JSL_CALL_REFUSED]);
+}
+
+static void put_abandoned(struct evbuffer *out, const char *name, const struct series *s)
+{
+	put_number(out, name, s, s->tally.events[JSL_CALL_ABANDONED]);
 }
 
 static void put_instances(struct evbuffer *out, const char *name, const struct series *s)
@@ -378,6 +397,10 @@ static const struct metric {
 	 put_cold_starts},
 	{"function_wakes_total", "counter",
 	 "Calls that have waited for an instance to wake", put_wakes},
+	{"function_refused_total", "counter",
+	 "Calls that got 429 or 503 for a limit or for lack of an instance", put_refused},
+	{"function_abandoned_total", "counter",
+	 "Calls whose client left before the response", put_abandoned},
 	{"function_call_seconds", "histogram", "From the end of a request to its answer",
 	 put_latency},
 	{"function_instances", "gauge", "Instances in the whole cluster", put_instances},

@@ -24,8 +24,16 @@
 struct evbuffer;
 struct jsl_function_counts;
 
+/** These are counted apart from the responses. */
+enum jsl_call_event {
+	JSL_CALL_WOKEN,	    /* it has waited for its instance to wake */
+	JSL_CALL_REFUSED,   /* for a limit of the gateway, or for lack of an instance */
+	JSL_CALL_ABANDONED, /* its client has left before the response */
+	JSL_CALL_EVENTS
+};
+
 struct jsl_tally {
-	uint64_t calls, errors, cold_starts, wakes;
+	uint64_t calls, errors, cold_starts, events[JSL_CALL_EVENTS];
 	uint64_t took[JSL_COUNTS_BOUNDS + 1], took_us, longest_us;
 };
 
@@ -73,8 +81,8 @@ size_t jsl_counts_label(const struct jsl_counts *c, struct jsl_key id);
 void jsl_counts_add(struct jsl_counts *c, struct jsl_key id, int status, bool cold,
 		    uint64_t us);
 
-/** Count that a call has waited for its instance to wake. */
-void jsl_counts_add_wake(struct jsl_counts *c, struct jsl_key id);
+void jsl_counts_add_event(struct jsl_counts *c, struct jsl_key id,
+			  enum jsl_call_event event);
 
 /** Count a streamed response. It has @failed if the function or its worker cut it off. */
 void jsl_counts_begin_stream(struct jsl_counts *c, struct jsl_key id);

@@ -43,6 +43,7 @@ struct jsl_catalog {
 	struct jsl_order by_number;
 	struct jsl_map by_hash;
 	struct jsl_order by_domain; /* endpoints, by each of their hosts */
+	struct jsl_order by_owner;  /* the newest endpoint of each function */
 	struct jsl_order held; /* changed endpoints (owned) by number; NULL: it is gone */
 	struct jsl_list observers;
 	uint32_t leader_format; /* the newest that the last leader knew */
@@ -124,6 +125,13 @@ bool jsl_catalog_has_domains(const struct jsl_catalog *c)
 	return c->by_domain.n > 0;
 }
 
+bool jsl_catalog_owns_several(const struct jsl_catalog *c, uint64_t owner)
+{
+	size_t first = jsl_order_rank(&c->by_owner, owner);
+
+	return jsl_order_key(&c->by_owner, first + 1) == owner;
+}
+
 const Store__Endpoint *jsl_catalog_get(const struct jsl_catalog *c, uint64_t number)
 {
 	const struct entry *entry = jsl_order_get(&c->by_number, number);
@@ -191,8 +199,11 @@ static void note_gap(struct jsl_catalog *c, Store__Endpoint *lost)
 	c->edition = 0;
 }
 
-static void index_domains(struct jsl_catalog *c, Store__Endpoint *e)
+static void index_endpoint(struct jsl_catalog *c, Store__Endpoint *e)
 {
+	if (e->newest && e->owner < UINT64_MAX &&
+	    jsl_order_add(&c->by_owner, e->owner, e) < 0)
+		note_gap(c, NULL);
 	for (size_t i = 0; i < jsl_domains_count(e->domains); i++)
 		if (jsl_order_add(&c->by_domain,
 				  jsl_domain_hash(c->opts.seed, e->domains->of[i]),
@@ -202,7 +213,11 @@ static void index_domains(struct jsl_catalog *c, Store__Endpoint *e)
 
 static void release_endpoint(struct jsl_catalog *c, Store__Endpoint *e)
 {
-	for (size_t i = 0; e != NULL && i < jsl_domains_count(e->domains); i++)
+	if (e == NULL)
+		return;
+	if (e->newest)
+		jsl_order_remove(&c->by_owner, e->owner, e);
+	for (size_t i = 0; i < jsl_domains_count(e->domains); i++)
 		jsl_order_remove(&c->by_domain,
 				 jsl_domain_hash(c->opts.seed, e->domains->of[i]), e);
 	jsl_store_release(e);
@@ -219,7 +234,7 @@ static void put(struct jsl_catalog *c, Store__Endpoint *e)
 		return;
 	}
 	release_endpoint(c, entry->endpoint);
-	index_domains(c, e);
+	index_endpoint(c, e);
 	entry->endpoint = e;
 	entry->pass = c->pass;
 	NOTIFY(c, on_change, number);
@@ -503,6 +518,7 @@ void jsl_catalog_free(struct jsl_catalog *c)
 	forget_all(c);
 	jsl_order_deinit(&c->by_number);
 	jsl_order_deinit(&c->by_domain);
+	jsl_order_deinit(&c->by_owner);
 	jsl_order_deinit(&c->wanted);
 	jsl_map_deinit(&c->by_hash);
 	free(c);

@@ -37,6 +37,8 @@ const Store__Endpoint *jsl_catalog_find_domain(const struct jsl_catalog *c,
 					       const char *host);
 /** True if any function has a custom domain. */
 bool jsl_catalog_has_domains(const struct jsl_catalog *c);
+/** True if @owner has more than one function. */
+bool jsl_catalog_owns_several(const struct jsl_catalog *c, uint64_t owner);
 /** The endpoint with @number, or NULL. */
 const Store__Endpoint *jsl_catalog_get(const struct jsl_catalog *c, uint64_t number);
 /** The endpoint with the lowest number above @number, or NULL. Begin with 0. */

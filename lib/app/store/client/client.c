@@ -11,6 +11,7 @@
 #include "app/store/model/order.h"
 #include "app/store/model/plan.h"
 #include "app/store/model/references.h"
+#include "app/store/model/problems.h"
 #include "base/cleanup.h"
 #include "base/list.h"
 #include "base/map.h"
@@ -65,6 +66,7 @@ struct jsl_store_client {
 	struct jsl_files_health file_health;
 	Store__FunctionProblems *problems; /* or NULL */
 	uint64_t problems_until_us; /* UINT64_MAX unless they are a former leader's */
+	Store__FunctionProblems *report; /* of this gateway, or NULL */
 };
 
 /* ---- the problems of functions ---- */
@@ -175,6 +177,24 @@ static bool send_message(struct jsl_store_client *c, const Store__Message *m)
 	if (data != NULL)
 		c->opts.send(c->opts.arg, data);
 	return data != NULL;
+}
+
+static void send_report(struct jsl_store_client *c)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	m.function_problems = c->report;
+	(void)send_message(c, &m);
+}
+
+void jsl_store_client_report(struct jsl_store_client *c,
+			     Store__FunctionProblems *problems)
+{
+	jsl_autorelease Store__FunctionProblems *before = c->report;
+
+	c->report = problems;
+	if (c->has_leader && !jsl_function_problems_equal(before, problems))
+		send_report(c);
 }
 
 static void probe(struct jsl_store_client *c, uint64_t now_us)
@@ -461,6 +481,8 @@ static void take_message(struct jsl_store_client *c, uint64_t now_us,
 			 m); /* it subscribes before the first probe */
 	jsl_store_take_file_health(&c->file_health, m);
 	take_problems(c, now_us, m);
+	if (m->welcome != NULL && jsl_function_problems_count(c->report) > 0)
+		send_report(c);
 	if (m->has_slack_ms || m->welcome != NULL)
 		take_slack(c, m->slack_ms);
 	if (m->welcome != NULL)
@@ -619,6 +641,7 @@ void jsl_store_client_free(struct jsl_store_client *c)
 	drop_keys(c);
 	jsl_catalog_free(c->catalog);
 	jsl_store_release(c->problems);
+	jsl_store_release(c->report);
 	jsl_order_deinit(&c->keys);
 	jsl_map_deinit(&c->by_number);
 	jsl_map_deinit(&c->by_hash);

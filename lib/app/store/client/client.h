@@ -110,6 +110,10 @@ jsl_store_client_file_health(const struct jsl_store_client *c);
 const Store__FunctionProblems *
 jsl_store_client_problems(const struct jsl_store_client *c);
 
+/** Reports the @problems (taken) that this gateway has found, also to each new leader. */
+void jsl_store_client_report(struct jsl_store_client *c,
+			     Store__FunctionProblems *problems);
+
 /** True if a secret that the copy lacks is invalid. A leader of 0.2 returns no probes, so
  * its link has to do. */
 bool jsl_store_client_has_all_keys(const struct jsl_store_client *c, uint64_t now_us);

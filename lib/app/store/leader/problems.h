@@ -3,7 +3,7 @@
 #define JSL_STORE_LEADER_PROBLEMS_H
 
 /*
- * W18. The leader merges the problems that the workers report with those of schedules,
+ * W18. The leader merges the problems that the nodes report with those of schedules,
  * and sends a bounded list to the gateways whenever it changes. Nothing is stored, and no
  * timer runs unless something may have changed.
  */
@@ -20,7 +20,7 @@ struct jsl_store_problems {
 	uint64_t merge_at;	       /* 0: nothing has changed */
 };
 
-/** Replaces the last report of the worker @n with @report (taken), which may be NULL. */
+/** Replaces the last report of the node @n with @report (taken), which may be NULL. */
 void jsl_store__take_problems(struct jsl_store *s, struct jsl_store_node *n,
 			      Store__FunctionProblems *report);
 

@@ -13,11 +13,15 @@ function figure(name, value, remark, tone = "") {
 const latency = ms => (ms < 10 ? `${Number(ms.toPrecision(2))} ms` : duration(ms));
 
 /** @param {FunctionCounts} counts */
-function figures({ calls, errors, cold_starts, latency_ms, instances, sleeping }) {
+function figures(counts) {
+	const { calls, errors, refused, abandoned, cold_starts, latency_ms, instances, sleeping } =
+		counts;
 	const share = part => (calls ? `${Number(((100 * part) / calls).toFixed(1))}% of calls` : "");
 	return [
 		figure("Calls", calls, ""),
 		figure("Errors", errors, share(errors), errors ? "bad" : ""),
+		...(refused ? [figure("Refused", refused, "with 429 or 503", "bad")] : []),
+		...(abandoned ? [figure("Abandoned", abandoned, "by their clients")] : []),
 		figure("Cold starts", cold_starts, share(cold_starts)),
 		latency_ms
 			? figure(

@@ -63,6 +63,8 @@ interface DeployedFunction extends ListedFunction {
 interface FunctionCounts extends Record<"calls" | "errors" | "cold_starts" | "instances", number> {
 	latency_ms: Record<"mean" | "p50" | "p90" | "p99", number> | null;
 	sleeping?: number;
+	refused?: number;
+	abandoned?: number;
 }
 
 interface StoredFunction extends DeployedFunction {
