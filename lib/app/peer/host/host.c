@@ -70,7 +70,10 @@ void host__act(struct host *h, uint64_t now_us)
 				   "it has been replaced");
 			break;
 		case JSL_POOL_CUT: host__cut(&a); break;
-		case JSL_POOL_HIBERNATE: host__hibernate(&a); break;
+		case JSL_POOL_HIBERNATE:
+			host__hibernate(&a);
+			host__note_activity(h, now_us);
+			break;
 		case JSL_POOL_WAKE: host__wake(now_us, &a); break;
 		case JSL_POOL_FORGET: host__forget(h, a.number); break;
 		case JSL_POOL_REPORT: host__report(h, host__version(h, a.number)); break;
@@ -115,7 +118,8 @@ static void sample(struct host *h, uint64_t now_us)
 	host__measure(h, now_us);
 	host__report_output(h);
 	sample_cores(h, now_us, stats.waiting > 0);
-	if (stats.starting + stats.running + stats.waiting + stats.streams > 0)
+	if (stats.starting + stats.hibernating > 0 ||
+	    stats.running + stats.waiting + stats.streams > 0)
 		h->active_us = now_us;
 	if (now_us - h->active_us < ACTIVE_US)
 		h->sample_us = now_us + ACTIVE_SAMPLE_US;

@@ -278,8 +278,7 @@ void host__note_end(const struct host_instance *i, uint64_t now_us,
 uint64_t host__diagnose(struct host *h, uint64_t now_us);
 
 /* remember.c */
-/** Write the remembered versions if they have changed. Returns when to call this again.
- */
+/** Write the remembered versions if needed. Returns when to call this again. */
 uint64_t host__remember(struct host *h, uint64_t now_us);
 /** The worker begins to stop. host__close_memos() writes what it has now. */
 void host__remember_last(struct host *h);

@@ -113,6 +113,8 @@ static void measure(const struct host_instance *i, uint64_t now_us)
 
 	if (!i->ready)
 		sample_start(i, now_us);
+	if (jsl_instance_is_saving(i->jvm))
+		jsl_pool_saving(i->pooled);
 	jsl_pool_sample_cpu(now_us, i->pooled, jsl_instance_cpu_us(i->jvm));
 	if (bytes != 0)
 		jsl_pool_measured(i->host->pool, now_us, i->pooled,
