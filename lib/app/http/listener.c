@@ -103,10 +103,11 @@ static void on_retry(evutil_socket_t fd, short what, void *arg)
 /* The result is all zero unless @fd listens. */
 static struct jsl_addr listening_addr(int fd)
 {
-	struct sockaddr_storage ss = {0};
+	struct sockaddr_storage ss;
 	int listens = 0;
 	socklen_t len = sizeof(ss), flag_len = sizeof(listens);
 
+	memset(&ss, 0, sizeof(ss));
 	if (getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, &listens, &flag_len) < 0 ||
 	    !listens || getsockname(fd, (struct sockaddr *)&ss, &len) < 0)
 		return (struct jsl_addr){0};
