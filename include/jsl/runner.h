@@ -373,6 +373,19 @@ JSL_API void jsl_runner_free(struct jsl_runner *r);
 JSL_API void jsl_runner_warm(struct jsl_runner *r, bool on);
 
 /**
+ * Replaces jsl_runner_opts.network, also for running jobs and instances. Their
+ * connections that the new list does not allow are reset.
+ *
+ * @param r       the runner
+ * @param network the entries (copied)
+ * @param n       their number
+ * @return 0; -EINVAL: the list is malformed or too long; -ENOMEM. An error changes
+ * nothing
+ */
+JSL_API int jsl_runner_set_network(struct jsl_runner *r, const char *const *network,
+				   size_t n);
+
+/**
  * Receives the result of a job. It is called from the loop, and may call any function of
  * the runner, jsl_runner_free() included.
  *

@@ -148,6 +148,15 @@ void jsl_runner_free(struct jsl_runner *r)
 	free(r);
 }
 
+int jsl_runner_set_network(struct jsl_runner *r, const char *const *network, size_t n)
+{
+	int err = jsl_runner__network_replace(&r->host.network, network, n, NULL, 0);
+
+	if (err == 0)
+		jsl_runner__relays_review(&r->host.network);
+	return err;
+}
+
 void jsl_runner_warm(struct jsl_runner *r, bool on)
 {
 	r->warm = on;

@@ -40,7 +40,6 @@ START_TEST(refuses_a_destination_outside_the_list)
 {
 	struct jsl_runner__route route = {.to.host = "db.test", .listener = -1};
 	char why[JSL_DESTINATION_WHY_MAX];
-	struct jsl_runner__relay *relay;
 
 	world_init();
 	route.to.port = world.server.port;
@@ -48,8 +47,43 @@ START_TEST(refuses_a_destination_outside_the_list)
 	route.to.port--;
 	ck_assert(!jsl_runner__network_admits(&world.net, &route.to, why));
 	ck_assert_ptr_nonnull(strstr(why, "functions { network = {\"db.test:"));
-	ck_assert_int_eq(jsl_runner__relay_new(&relay, &world.net, &route, 1, NULL, NULL),
-			 -EACCES);
+	ck_assert_int_eq(jsl_runner__network_replace(&world.net, NULL, 0, NULL, 0), 0);
+	refused_at("db.test", "was refused: the operator no longer allows it");
+	ck_assert_uint_eq(world.lookups, 0);
+	world_deinit();
+}
+END_TEST
+
+static int allow_only(const char *host)
+{
+	char entry[64];
+	int err;
+
+	snprintf(entry, sizeof(entry), "%s:%u", host, world.server.port);
+	err = jsl_runner__network_replace(&world.net, &(const char *){entry}, 1, NULL, 0);
+	jsl_runner__relays_review(&world.net);
+	return err;
+}
+
+START_TEST(resets_only_the_connections_that_a_new_list_withdraws)
+{
+	static const char *const others[] = {"other.test", "*"};
+
+	world_init();
+	for (size_t i = 0; i < JSL_COUNT(others); i++) {
+		struct ends ends = open_ends(&world.box);
+
+		ck_assert_int_eq(allow_only("db.test"), 0);
+		ck_assert_int_eq(allow_only("no host"), -EINVAL);
+		put(ends.program, "open");
+		expect(ends.server, "open");
+		ck_assert_int_eq(allow_only(others[i]), 0);
+		expect_end(ends.program, ECONNRESET);
+		expect_end(ends.server, ECONNRESET);
+		ck_assert_ptr_nonnull(strstr(world.note, "was closed: the operator"));
+		close_ends(ends);
+		ck_assert_int_eq(allow_only("db.test"), 0);
+	}
 	world_deinit();
 }
 END_TEST
@@ -295,6 +329,7 @@ START_TEST(refuses_the_public_addresses_of_this_machine)
 END_TEST
 
 SUITE_MAIN("relay_dial", refuses_a_destination_outside_the_list,
+	   resets_only_the_connections_that_a_new_list_withdraws,
 	   refuses_options_with_a_malformed_list, checks_the_name_for_each_connection,
 	   tries_the_allowed_addresses_in_turn, says_why_a_connection_failed,
 	   writes_one_note_in_a_second, bounds_the_connections_of_a_sandbox,

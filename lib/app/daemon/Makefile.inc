@@ -8,6 +8,7 @@ noinst_LTLIBRARIES += %D%/libjsl-daemon.la
 %C%_libjsl_daemon_la_SOURCES = \
 	%D%/conf.c %D%/conf.h \
 	%D%/conf_apply.c \
+	%D%/conf_compare.c \
 	%D%/conf_file.c \
 	%D%/conf_int.h \
 	%D%/conf_keys.c \

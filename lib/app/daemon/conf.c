@@ -544,22 +544,20 @@ int jsl_conf_load(struct jsl_conf **ret_conf, const char *path, char *errmsg,
 		  size_t errmsg_size)
 {
 	struct jsl_conf__error err = {.path = path, .text = errmsg, .size = errmsg_size};
-	struct jsl_conf__items items = {0};
 	struct jsl_conf *conf = jsl_conf_new();
 	jsl_autofree char *text = NULL;
 	size_t len = 0;
 	int r = -ENOMEM;
 
-	if (conf != NULL)
+	if (conf != NULL && (conf->items = calloc(1, sizeof(*conf->items))) != NULL)
 		r = jsl_conf__read_file(path, false, JSL_CONF_BYTES_MAX, &text, &len,
 					&err);
 	if (r == 0)
-		r = jsl_conf__parse(text, len, &items, &err);
+		r = jsl_conf__parse(text, len, conf->items, &err);
 	if (r == 0)
-		r = jsl_conf__take(conf, &items, &err);
+		r = jsl_conf__take(conf, conf->items, &err);
 	if (r == 0 && (conf->path = strdup(path)) == NULL)
 		r = -ENOMEM;
-	jsl_conf__items_deinit(&items);
 	if (r == 0) {
 		*ret_conf = conf;
 		return 0;
@@ -661,6 +659,9 @@ void jsl_conf_free(struct jsl_conf *conf)
 	free(conf->functions.hibernation_dir);
 	free(conf->cluster.name);
 	free(conf->cluster.secret_file);
+	if (conf->items != NULL)
+		jsl_conf__items_deinit(conf->items);
+	free(conf->items);
 	free(conf->path);
 	free(conf);
 }

@@ -60,6 +60,7 @@ enum jsl_conf_trust { JSL_CONF_TRUST_AUTO, JSL_CONF_TRUST_YES, JSL_CONF_TRUST_NO
 
 struct jsl_conf {
 	char *path;
+	struct jsl_conf__items *items; /* as the file has them; NULL without a file */
 	struct {
 		char *name;
 		char *secret_file; /* NULL: none */
@@ -151,6 +152,13 @@ struct jsl_conf *jsl_conf_new(void);
  */
 int jsl_conf_apply(struct jsl_conf *conf, const char *const *settings, size_t n,
 		   char *errmsg, size_t errmsg_size);
+
+/** @key (borrowed) is like "runner { slots }" or "peer 2 { vote }". */
+typedef void (*jsl_conf_change_fn)(void *arg, const char *key);
+
+/** Report each key that was added, removed or changed between two loaded files. */
+void jsl_conf_compare(const struct jsl_conf *before, const struct jsl_conf *after,
+		      jsl_conf_change_fn changed, void *arg);
 
 /** NULL is fine. */
 void jsl_conf_free(struct jsl_conf *conf);

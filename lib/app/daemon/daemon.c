@@ -27,7 +27,8 @@
 #include "app/daemon/notify.h"
 #include "base/utf8.h"
 
-#define MESSAGE_MAX (2 * DAEMON_PATH_MAX)
+#define MESSAGE_MAX  (2 * DAEMON_PATH_MAX)
+#define RELOADED_KEY "functions { network }"
 
 enum { SPARE_BYTES = 1 << 20, STARVED_S_MAX = 5 };
 
@@ -150,6 +151,41 @@ static void reload_secrets(struct daemon *d, struct daemon_node *n)
 	daemon_log(n, r == 0 ? JSL_LOG_INFO : JSL_LOG_ERROR, text);
 }
 
+static void log_change(void *arg, const char *key)
+{
+	struct daemon_node *n = arg;
+	char text[MESSAGE_MAX];
+
+	if (strcmp(key, RELOADED_KEY) == 0)
+		return;
+	snprintf(text, sizeof(text), "%s: the change of %s needs a restart",
+		 n->daemon->conf->path, key);
+	daemon_log(n, JSL_LOG_WARN, text);
+}
+
+/* d->conf keeps the settings of the start, so each reload names all pending changes. */
+static void reload_conf(struct daemon *d, struct daemon_node *n)
+{
+	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory", text[MESSAGE_MAX];
+	struct jsl_conf *conf = NULL;
+	int r;
+
+	if (d->conf->items == NULL || n->set_network == NULL)
+		return;
+	r = jsl_conf_load(&conf, d->conf->path, errmsg, sizeof(errmsg));
+	if (r == 0)
+		r = n->set_network(n, &conf->functions.network);
+	if (r == 0) {
+		jsl_conf_compare(d->conf, conf, log_change, n);
+		snprintf(text, sizeof(text), "%s: reloaded " RELOADED_KEY ", %zu allowed",
+			 conf->path, conf->functions.network.n);
+	} else {
+		snprintf(text, sizeof(text), "%s; no setting has changed", errmsg);
+	}
+	daemon_log(n, r == 0 ? JSL_LOG_INFO : JSL_LOG_ERROR, text);
+	jsl_conf_free(conf);
+}
+
 static void reload_signal(evutil_socket_t fd, short what, void *arg)
 {
 	struct daemon *d = arg;
@@ -158,6 +194,7 @@ static void reload_signal(evutil_socket_t fd, short what, void *arg)
 	(void)what;
 	for (struct daemon_node *n = d->nodes; n != NULL; n = n->next) {
 		jsl_logfile_reopen(n->logfile);
+		reload_conf(d, n);
 		reload_secrets(d, n);
 		if (n->on_reload != NULL)
 			n->on_reload(n);

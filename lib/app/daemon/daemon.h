@@ -63,6 +63,8 @@ struct daemon_node {
 	void (*on_change)(struct daemon_node *n);
 	void (*on_reload)(struct daemon_node *n);
 	void (*on_left)(struct daemon_node *n);
+	/* Applies a reloaded egress allowlist (borrowed). Returns 0 or -errno. */
+	int (*set_network)(struct daemon_node *n, const struct jsl_conf_list *network);
 };
 
 /** One line on stderr, "program: text". Returns 1, for `return daemon_fail(…)`. */

@@ -387,6 +387,17 @@ void jsl_gateway_drain(struct jsl_gateway *g, void (*fn)(void *arg), void *arg)
 	jsl_exchange_drain(g);
 }
 
+int jsl_gateway_set_network(struct jsl_gateway *g, const struct jsl_conf_list *network)
+{
+	struct jsl_conf_list copy;
+
+	if (!copy_list(&copy, network))
+		return -ENOMEM;
+	free(g->network.items);
+	g->network = copy;
+	return 0;
+}
+
 int jsl_gateway_reload(struct jsl_gateway *g, char *errmsg, size_t errmsg_size)
 {
 	return jsl_http_reload(g->http, errmsg, errmsg_size);

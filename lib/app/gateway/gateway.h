@@ -99,6 +99,9 @@ void jsl_gateway_free(struct jsl_gateway *g);
  */
 void jsl_gateway_drain(struct jsl_gateway *g, void (*fn)(void *arg), void *arg);
 
+/** Replace the egress allowlist with @network (copied). Returns 0 or -ENOMEM. */
+int jsl_gateway_set_network(struct jsl_gateway *g, const struct jsl_conf_list *network);
+
 /** Read the tokens and the certificate again; see jsl_http_reload(). */
 int jsl_gateway_reload(struct jsl_gateway *g, char *errmsg, size_t errmsg_size);
 

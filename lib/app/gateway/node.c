@@ -70,6 +70,13 @@ static void reload(struct daemon_node *owner)
 		daemon_log(owner, JSL_LOG_ERROR, errmsg);
 }
 
+static int set_network(struct daemon_node *owner, const struct jsl_conf_list *network)
+{
+	struct gateway_node *n = owner->arg;
+
+	return n->gateway != NULL ? jsl_gateway_set_network(n->gateway, network) : 0;
+}
+
 static int fail(struct gateway_node *n, int err, const char *errmsg)
 {
 	return daemon_fail_start(n->owner->daemon->program, err, "%s", errmsg);
@@ -147,6 +154,7 @@ int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
 	owner->arg = n;
 	owner->on_change = changed;
 	owner->on_reload = reload;
+	owner->set_network = set_network;
 	opts->on_service = on_service;
 	opts->service_arg = n;
 	opts->features |= JSL_FEATURE_SERVICES;

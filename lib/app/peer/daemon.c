@@ -61,6 +61,14 @@ static void reload(struct daemon_node *n)
 		daemon_log(n, JSL_LOG_ERROR, errmsg);
 }
 
+static int set_network(struct daemon_node *n, const struct jsl_conf_list *network)
+{
+	struct peer_daemon *p = (struct peer_daemon *)n->daemon;
+
+	return jsl_runner_set_network(jsl_peer_runner(p->store.peer),
+				      (const char *const *)network->items, network->n);
+}
+
 static int listen_http(struct peer_daemon *p)
 {
 	struct jsl_http_route routes[JSL_MONITORING_ROUTES];
@@ -114,6 +122,7 @@ static int start(struct peer_daemon *p, const struct join *join)
 	if (p->health == NULL)
 		return daemon_fail_start(p->daemon.program, -ENOMEM, "out of memory");
 	p->node.on_reload = reload;
+	p->node.set_network = set_network;
 	return listen_http(p);
 }
 

@@ -58,6 +58,56 @@ void jsl_runner__network_init(struct jsl_runner__network *net,
 	jsl_list_init(&net->lookups);
 }
 
+static void free_entries(char **entries, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		free(entries[i]);
+	free(entries);
+}
+
+static int check_entries(const char *const *entries, size_t n, char *errmsg, size_t size)
+{
+	if ((entries == NULL && n > 0) || n > JSL_RUNNER_NETWORK_MAX)
+		return jsl_refuse(errmsg, size, -EINVAL,
+				  "runner: n_network = %zu: network must have as many "
+				  "entries, at most %d",
+				  n, JSL_RUNNER_NETWORK_MAX);
+	for (size_t i = 0; i < n; i++) {
+		const char *entry = entries[i] != NULL ? entries[i] : "";
+		const char *remedy = jsl_destination_check_entry(entry);
+
+		if (remedy != NULL)
+			return jsl_refuse(errmsg, size, -EINVAL,
+					  "runner: network has \"%.80s\": %s", entry,
+					  remedy);
+	}
+	return 0;
+}
+
+int jsl_runner__network_replace(struct jsl_runner__network *net,
+				const char *const *entries, size_t n, char *errmsg,
+				size_t size)
+{
+	int err = check_entries(entries, n, errmsg, size);
+	char **copies = NULL;
+
+	if (err != 0)
+		return err;
+	if (n > 0 && (copies = calloc(n, sizeof(*copies))) == NULL)
+		return -ENOMEM;
+	for (size_t i = 0; i < n; i++) {
+		copies[i] = strdup(entries[i]);
+		if (copies[i] == NULL) {
+			free_entries(copies, i);
+			return -ENOMEM;
+		}
+	}
+	free_entries(net->allowed, net->n_allowed);
+	net->allowed = copies;
+	net->n_allowed = n;
+	return 0;
+}
+
 int jsl_runner__network_allow(struct jsl_runner__network *net,
 			      const struct jsl_runner_opts *opts, char *errmsg,
 			      size_t size)
@@ -65,30 +115,8 @@ int jsl_runner__network_allow(struct jsl_runner__network *net,
 	if (opts->open_service != NULL && opts->cancel_service == NULL)
 		return jsl_refuse(errmsg, size, -EINVAL,
 				  "runner: open_service needs cancel_service");
-	if (opts->n_network == 0)
-		return 0;
-	if (opts->network == NULL || opts->n_network > JSL_RUNNER_NETWORK_MAX)
-		return jsl_refuse(errmsg, size, -EINVAL,
-				  "runner: n_network = %zu: network must have as many "
-				  "entries, at most %d",
-				  opts->n_network, JSL_RUNNER_NETWORK_MAX);
-	net->allowed = calloc(opts->n_network, sizeof(*net->allowed));
-	if (net->allowed == NULL)
-		return -ENOMEM;
-	for (size_t i = 0; i < opts->n_network; i++) {
-		const char *entry = opts->network[i] != NULL ? opts->network[i] : "";
-		const char *remedy = jsl_destination_check_entry(entry);
-
-		if (remedy != NULL)
-			return jsl_refuse(errmsg, size, -EINVAL,
-					  "runner: network has \"%.80s\": %s", entry,
-					  remedy);
-		net->allowed[i] = strdup(entry);
-		if (net->allowed[i] == NULL)
-			return -ENOMEM;
-		net->n_allowed++;
-	}
-	return 0;
+	return jsl_runner__network_replace(net, opts->network, opts->n_network, errmsg,
+					   size);
 }
 
 static void free_lookup(struct lookup *l)
@@ -105,9 +133,7 @@ void jsl_runner__network_deinit(struct jsl_runner__network *net)
 	assert(jsl_list_empty(&net->relays));
 	jsl_list_foreach_safe (it, &net->lookups)
 		free_lookup(jsl_container_of(it, struct lookup, link));
-	for (size_t i = 0; i < net->n_allowed; i++)
-		free(net->allowed[i]);
-	free(net->allowed);
+	free_entries(net->allowed, net->n_allowed);
 }
 
 enum jsl_grant jsl_runner__network_grant(const struct jsl_runner__network *net,

@@ -54,6 +54,11 @@ int jsl_runner__network_allow(struct jsl_runner__network *net,
 			      const struct jsl_runner_opts *opts, char *errmsg,
 			      size_t size);
 
+/** The same for a new list. An error keeps the old one. Call _relays_review() next. */
+int jsl_runner__network_replace(struct jsl_runner__network *net,
+				const char *const *entries, size_t n, char *errmsg,
+				size_t size);
+
 /** Call jsl_runner__relays_end() first. */
 void jsl_runner__network_deinit(struct jsl_runner__network *net);
 

@@ -19,7 +19,23 @@
 
 #define PAUSE_US 100000 /* of the listeners, when descriptors or memory run out */
 
+#define WITHDRAWN "the operator no longer allows it in functions { network }"
+
 /* ---- connections ---- */
+
+static bool is_withdrawn(const struct jsl_runner__gate *gate)
+{
+	return !gate->service.is_set && gate->grant == JSL_GRANT_NONE;
+}
+
+/* Takes @fd. */
+static void refuse(struct jsl_runner__gate *gate, int fd)
+{
+	gate->relay->net->stats->relay_refused++;
+	jsl_runner__gate_note(gate, "was refused: " WITHDRAWN);
+	jsl_runner__reset_at_close(fd);
+	close(fd);
+}
 
 /* Takes @fd on success. Returns 0 or -ENOMEM. */
 static int add_connection(struct jsl_runner__gate *gate, int fd)
@@ -71,7 +87,10 @@ static int accept_one(struct jsl_runner__gate *gate)
 
 	if (fd < 0)
 		return -errno;
-	admit(gate, fd);
+	if (is_withdrawn(gate))
+		refuse(gate, fd);
+	else
+		admit(gate, fd);
 	return 0;
 }
 
@@ -169,8 +188,6 @@ static int open_gates(struct jsl_runner__relay *relay,
 			.service = routes[i].service,
 			.grant = jsl_runner__network_grant(relay->net, &routes[i].to),
 		};
-		if (!routes[i].service.is_set && relay->gates[i].grant == JSL_GRANT_NONE)
-			return -EACCES;
 		if (evutil_make_socket_nonblocking(routes[i].listener) < 0)
 			return -errno;
 	}
@@ -264,6 +281,29 @@ void jsl_runner__relay_resume(struct jsl_runner__relay *relay)
 		return;
 	relay->is_suspended = false;
 	(void)watch_gates(relay);
+}
+
+static void review(struct jsl_runner__relay *relay)
+{
+	for (size_t i = 0; i < relay->n_gates; i++)
+		relay->gates[i].grant =
+			jsl_runner__network_grant(relay->net, &relay->gates[i].to);
+	jsl_list_foreach_safe (it, &relay->connections) {
+		struct jsl_runner__connection *c =
+			jsl_container_of(it, struct jsl_runner__connection, link);
+
+		if (is_withdrawn(c->gate) ||
+		    (c->needs_name && c->gate->grant != JSL_GRANT_NAMED)) {
+			jsl_runner__gate_note(c->gate, "was closed: " WITHDRAWN);
+			jsl_runner__connection_free(c, true);
+		}
+	}
+}
+
+void jsl_runner__relays_review(struct jsl_runner__network *net)
+{
+	jsl_list_foreach (it, &net->relays)
+		review(jsl_container_of(it, struct jsl_runner__relay, link));
 }
 
 void jsl_runner__relays_end(struct jsl_runner__network *net)

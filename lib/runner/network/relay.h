@@ -37,7 +37,7 @@ typedef void (*jsl_runner__note_fn)(void *arg, const char *text);
  * non-blocking.
  *
  * Returns 0 with *@ret_relay (given), and the listeners are taken. Or returns -errno, and
- * the caller still has them; -EACCES: the operator has not allowed a destination.
+ * the caller still has them. A destination that is not allowed refuses each connection.
  */
 int jsl_runner__relay_new(struct jsl_runner__relay **ret_relay,
 			  struct jsl_runner__network *net,
@@ -66,6 +66,9 @@ bool jsl_runner__relay_suspend(struct jsl_runner__relay *relay);
 void jsl_runner__relay_resume(struct jsl_runner__relay *relay);
 
 /* ---- all relays ---- */
+
+/** The operator's list has changed. Reset the connections that it no longer allows. */
+void jsl_runner__relays_review(struct jsl_runner__network *net);
 
 /** Stop the deliveries that follow _free(). All relays must have been freed. */
 void jsl_runner__relays_end(struct jsl_runner__network *net);

@@ -149,8 +149,11 @@ static void on_found(struct jsl_runner__asker *a, const struct jsl_io_found *fou
 	}
 	for (size_t i = 0; i < found->n; i++) {
 		reach = facts_of(c, found, i);
-		if (jsl_reach_refusal(&reach) == NULL)
-			c->addrs[c->n_addrs++] = reach.addr;
+		if (jsl_reach_refusal(&reach) != NULL)
+			continue;
+		c->addrs[c->n_addrs++] = reach.addr;
+		reach.grant = JSL_GRANT_PUBLIC;
+		c->needs_name |= jsl_reach_refusal(&reach) != NULL;
 	}
 	if (c->n_addrs > 0)
 		try_next(c, 0);

@@ -82,7 +82,8 @@ struct jsl_runner__connection {
 	struct jsl_runner__asker asker;
 	struct jsl_addr addrs[JSL_IO_FOUND_MAX]; /* they have passed the check */
 	size_t n_addrs, n_tried;
-	bool broken; /* one socket has failed, and the other gets a reset */
+	bool needs_name; /* "*" would not allow one of these addresses */
+	bool broken;	 /* one socket has failed, and the other gets a reset */
 };
 
 /* relay_connection.c */
