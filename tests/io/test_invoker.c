@@ -135,6 +135,7 @@ static struct jsl_invocation *start(struct jsl_call c, uint32_t wait_ms)
 	e.concurrency = 1;
 	e.max_instances = 4;
 	e.idle_ms = 600000;
+	e.start_ms = 1000;
 	ck_assert_int_eq(
 		jsl_invoker_call(t.invoker, &e, &c, false, on_end, NULL, &invocation), 0);
 	ck_assert_uint_eq(t.ends, ends);
@@ -479,7 +480,8 @@ START_TEST(a_call_times_out_a_minute_after_its_limits)
 {
 	begin(1);
 	call_within("POST", 5000);
-	ck_assert_uint_eq(t.sent[0].timeout_ms, sent_call(0).terms.queue_wait_ms + 60000);
+	ck_assert_uint_eq(t.sent[0].timeout_ms,
+			  sent_call(0).terms.queue_wait_ms + 3000 + 60000);
 	reply(0, (struct jsl_node_reply){.sent = true, .err = -ETIMEDOUT});
 	await_end(JSL_ANSWER_TIMEOUT);
 	finish(1);

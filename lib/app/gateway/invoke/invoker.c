@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <jsl/instance.h>
 #include <jsl/stream.h>
 
 #include "app/functions/router/router.h"
@@ -468,7 +469,8 @@ static int route(struct jsl_invocation *c, uint64_t now_us, const Store__Endpoin
 	struct jsl_version_settings version = jsl_version_settings_of(e);
 
 	c->routed.wait_ms = limits.queue_wait_ms;
-	c->limit_ms = (uint64_t)limits.compile_wall_ms + e->start_ms + limits.wall_ms;
+	c->limit_ms = limits.compile_wall_ms +
+		      (uint64_t)JSL_INSTANCE_START_FACTOR * e->start_ms + limits.wall_ms;
 	return jsl_router_call(v->router, now_us, &version, &c->routed);
 }
 
