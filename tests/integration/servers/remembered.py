@@ -13,13 +13,13 @@ FILE_BYTES, MEMO_BYTES = 16, 32
 
 
 class OneWorker(unittest.TestCase):
-    def test_a_stop_a_crash_and_a_damaged_file(self):
+    def test_a_stop_a_crash_and_a_damaged_file(self) -> None:
         cluster = self.enterContext(Cluster().start())
         api, peer, file = cluster.gateway.client, cluster.peers[0], cluster.data / "instances-1"
         api.ok("PUT", "/functions/awake", HANDLER)
         api.ok("PUT", "/functions/asleep", HANDLER | {"hibernate": True, "idle_ms": 1000})
 
-        def wait_for_both():
+        def wait_for_both() -> None:
             wait_for_state(cluster, "awake", "idle")
             wait_for("a sleeper", lambda: [i["state"] for i in instances(cluster, "asleep")],
                      lambda states: states in (["sleeping"], ["frozen"]))
