@@ -32,6 +32,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/remember.c \
 	%D%/host/restore.c \
 	%D%/host/sleep.c \
+	%D%/host/timer.c \
 	%D%/host/transcript.c %D%/host/transcript.h \
 	%D%/host/versions.c \
 	%D%/restore/restore.c %D%/restore/restore.h \

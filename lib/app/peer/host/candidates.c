@@ -99,3 +99,18 @@ void host__decline(struct host *h, uint64_t rollout, const char *why)
 	jsl_pool_abort(h->pool, jsl_pool_candidate_number(rollout));
 	jsl_catalog_report(h->catalog, &r);
 }
+
+void host__move_instances(struct host *h, const struct host_version *from,
+			  struct host_version *to)
+{
+	jsl_list_foreach (it, &h->instances) {
+		struct host_instance *i = host_instance_of(it);
+
+		if (i->version != from)
+			continue;
+		i->version = to;
+		host__log_attach(i);
+		jsl_record_count(to->record)->starts++;
+		transcript_clear(&i->transcript);
+	}
+}

@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The host on its loop: the requests, the actions of the pool, and the timer.
- *
- * The timer is only ever moved to an earlier time, and is set again when it fires too
- * early. So a warm call seldom touches it (W11).
  */
 
 #include <stdlib.h>
@@ -32,19 +29,6 @@
 #define TICKS_VALID_US	 UINT64_C(1000000)
 
 #define SURVEY_DELAY_US UINT64_C(100000) /* members often change several at a time */
-
-void host__schedule(struct host *h, uint64_t at_us)
-{
-	struct timeval tv;
-	uint64_t us;
-
-	if (at_us >= h->timer_us)
-		return;
-	us = at_us - jsl_min(at_us, jsl_now_us());
-	tv = (struct timeval){(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
-	if (event_add(h->timer, &tv) == 0)
-		h->timer_us = at_us;
-}
 
 static struct jsl_instance *jvm_of(const struct jsl_pool_action *a)
 {

@@ -174,8 +174,6 @@ static inline bool host__is_other_worker(const struct host *h,
 /* host.c */
 /** Carry out the actions of the pool, and set the timer. */
 void host__act(struct host *h, uint64_t now_us);
-/** Make the timer fire at @at_us at the latest. */
-void host__schedule(struct host *h, uint64_t at_us);
 /** Instances are at work, so their memory may change. */
 void host__note_activity(struct host *h, uint64_t now_us);
 
@@ -199,6 +197,9 @@ void host__answered(void *instance, void *tag, const struct jsl_call_result *res
 void host__free_calls(struct host *h);
 
 /* candidates.c */
+/** The pool has moved the instances of the candidate @from to @to. */
+void host__move_instances(struct host *h, const struct host_version *from,
+			  struct host_version *to);
 /** Carry out the REPORT of the candidate @v. */
 void host__report(struct host *h, const struct host_version *v);
 /** Request a REPORT for each candidate that has new output. */
@@ -228,9 +229,6 @@ void host__cut(const struct jsl_pool_action *a);
 /** Close the endless streams of @i until @kept streams are left. */
 void host__shed(struct host_instance *i, uint32_t kept, const char *why);
 void host__stop(const struct jsl_pool_action *a);
-/** The pool has moved the instances of the candidate @from to @to. */
-void host__move_instances(struct host *h, const struct host_version *from,
-			  struct host_version *to);
 /** Tell the pool the memory and the CPU time of each instance. */
 void host__measure(struct host *h, uint64_t now_us);
 void host__free_instances(struct host *h);
@@ -298,6 +296,10 @@ void host__wake(uint64_t now_us, const struct jsl_pool_action *a);
 void host__asleep(struct host_instance *i, uint64_t now_us,
 		  const struct jsl_sleep_info *info);
 void host__awake(struct host_instance *i, uint64_t now_us);
+
+/* timer.c */
+/** Make the timer fire at @at_us at the latest. */
+void host__schedule(struct host *h, uint64_t at_us);
 
 /* versions.c */
 /** Begin to follow the catalog. */

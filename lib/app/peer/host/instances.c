@@ -55,21 +55,6 @@ static void on_log(void *arg, enum jsl_instance_stream stream, const char *reque
 	host__log_output(i, stream, request_id, line);
 }
 
-void host__move_instances(struct host *h, const struct host_version *from,
-			  struct host_version *to)
-{
-	jsl_list_foreach (it, &h->instances) {
-		struct host_instance *i = host_instance_of(it);
-
-		if (i->version != from)
-			continue;
-		i->version = to;
-		host__log_attach(i);
-		jsl_record_count(to->record)->starts++;
-		transcript_clear(&i->transcript);
-	}
-}
-
 /* ---- health (W15) ---- */
 
 static void on_health(void *arg, bool healthy, const char *why)
