@@ -6,7 +6,7 @@
 . "$(dirname "$0")/cluster.sh"
 
 cluster_init 2 'runner { slots = 1 memory-mb = 1024 compile-wall-ms = 120000 }
-	functions { memory-mb = 1024 } queue { drain-ms = 120000 }'
+	functions { memory-mb = 1024 reserve-mb = 100 } queue { drain-ms = 120000 }'
 sed -i '/^peer 2 /s/ }$/ vote = no }/' "$conf"
 peer_start 1
 gateway_start
@@ -78,7 +78,7 @@ counts warm/ 1
 wait_for "the end in the log" has_logged warm end "has failed"
 
 echo "a start that needs all of the memory evicts the other instance"
-# With force, the first call starts the instance.
+# With force, the first call starts the instance. The reserve is too small to borrow from.
 deploy large Count '{"force": true, "limits": {"memory_mb": 1024}}'
 counts large/ 1
 has_ended 1 evicted 1 || fail "no eviction"

@@ -63,6 +63,7 @@ with cluster:
 
     # The worker forgets all code, and then loads only that of two functions.
     worker.stop()
+    (cluster.data / f"instances-{worker.id}").unlink(missing_ok=True)
     worker.start()
     for name in "public", "keyed":
         ann.ok("PUT", f"/functions/{name}", {"source": HANDLER, "min_instances": 2})
