@@ -12,7 +12,7 @@ public class Main {
 	public static void main(String[] args) throws Exception {
 		String java = System.getProperty("java.home") + "/bin/java";
 		while (true)
-			new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-Xms24m", "-XX:+AlwaysPreTouch",
+			new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-Xms128m", "-XX:+AlwaysPreTouch",
 				"-cp", "/jsl/agent.jar", "jsl.agent.Main", "compile").start();
 	}
 }

@@ -146,7 +146,8 @@ for origin in null https://proxy.example.org; do
 	done
 done
 ask 200 /healthz -H "$token" -H 'Host: app.example.org' -H "Origin: $app"
-ask 403 / -H 'Host: rebound.example' -H 'Origin: http://rebound.example' -H 'Sec-Fetch-Site: same-origin'
+rebound=(-H 'Host: rebound.example' -H 'Origin: http://rebound.example' -H 'Sec-Fetch-Site: same-origin')
+ask 403 /healthz -H "$token" "${rebound[@]}"
 
 # ---- CORS
 is_shared() {
@@ -222,6 +223,9 @@ has Content-Type text/event-stream
 
 date_moved() { ask 200 / && [ "$(header "$dir/a" Date)" != "$first_date" ]; }
 wait_for "a later Date" date_moved
+
+# Only a gateway that knows the functions can tell that this host is no custom domain.
+ask 403 / "${rebound[@]}"
 for name in gateway other; do
 	kill -TERM "${pids[$name]}"
 	wait "${pids[$name]}" || fail "$name did not stop cleanly"

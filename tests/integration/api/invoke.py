@@ -225,8 +225,10 @@ class Bounds(Case):
         self.assertEqual(error(invoke(Content_Length="2000000")), (413, "RequestTooLargeException"))
 
     def test_an_answer_without_room_invites_no_second_run(self) -> None:
+        # This needs all calls of a key, and the owner keeps some for its other function.
+        keys["slow"] = api("PUT", "/keys/slow", body={})["secret"]
         for _ in range(12):
-            connection = start("POST", BASE + "/orders/invocations", "owner", "size 6200000")
+            connection = start("POST", BASE + "/orders/invocations", "slow", "size 6200000")
             self.addCleanup(connection.close)
             unread = connection.getresponse()
             self.assertEqual(unread.status, 200)
