@@ -38,7 +38,8 @@
 /* Idempotency-Keys may take this part of the cache's size, in addition to it. */
 #define IDEMPOTENCY_SHARE 4
 
-#define HOLD_MS 10000 /* covers an election */
+#define HOLD_MS	   10000	     /* covers an election */
+#define CATALOG_US UINT64_C(3000000) /* for a new leader to send the catalog */
 
 void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf *conf,
 			   const struct jsl_conf_node *self)
@@ -79,11 +80,18 @@ static bool ready(void *arg)
 	return g->cluster.ready(g->cluster.arg);
 }
 
+/* A cluster whose store is unavailable sends no catalog, but still runs programs. */
+static bool expects_catalog(const struct jsl_gateway *g)
+{
+	return !jsl_store_client_has_old_leader(g->store_client) &&
+	       jsl_now_us() < g->leader_us + CATALOG_US;
+}
+
 static const char *check_gateway(void *arg, bool for_functions)
 {
 	struct jsl_gateway *g = arg;
 
-	if (!for_functions && jsl_store_client_has_old_leader(g->store_client))
+	if (!for_functions && !expects_catalog(g))
 		return NULL;
 	if (!jsl_access_knows_functions(g, jsl_now_us()))
 		return "the functions cannot be looked up without a leader";
@@ -439,6 +447,7 @@ void jsl_gateway_changed(struct jsl_gateway *g)
 		if (g->leader.epoch != 0 && g->invalidate_on_leader_change)
 			why = "the leader changed";
 		g->leader = leader;
+		g->leader_us = jsl_now_us();
 	}
 	if (app_hash != g->app_hash && has_workers(g)) {
 		why = "the workers' JDKs changed";

@@ -60,6 +60,7 @@ struct jsl_gateway {
 	struct jsl_idempotency idempotency;
 	struct jsl_map flights;		   /* those that a request may join */
 	uint64_t n_flights;		   /* all */
+	uint64_t leader_us;		   /* when the gateway learned of this leader */
 	struct jsl_election_leader leader; /* the last known one */
 	uint64_t app_hash;		   /* of the last known workers */
 	uint64_t joined;		   /* requests that joined a flight */
