@@ -43,7 +43,6 @@ void jsl_pool__promote(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_vers
 {
 	jsl_list_foreach (it, &v->instances) {
 		struct jsl_pool_instance *i = pool_instance_of(it);
-		bool was_successor = i->role == POOL_SUCCESSOR;
 
 		if (i->state != POOL_PROBATION)
 			continue;
@@ -51,13 +50,11 @@ void jsl_pool__promote(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_vers
 			pool_plan_at(p, i->ready_us);
 			continue;
 		}
-		if (was_successor)
-			jsl_pool__set_role(i, POOL_REGULAR);
+		if (i->role == POOL_SUCCESSOR)
+			jsl_pool__take_over(p, now_us, i);
 		jsl_pool__transition(p, i, POOL_ON_SURVIVED);
 		i->used_us = v->progress_us = now_us;
 		v->failures = (struct pool_backoff){0};
-		if (was_successor)
-			jsl_pool__take_over(p, now_us, i);
 	}
 }
 

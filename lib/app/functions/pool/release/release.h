@@ -34,7 +34,7 @@ bool jsl_pool__next_upkeep(struct jsl_pool *p, uint64_t now_us,
 
 /* successors.c */
 bool jsl_pool__needs_successor(const struct jsl_pool_version *v);
-/** The successor @i has begun to serve. */
+/** The successor @i is about to serve. */
 void jsl_pool__take_over(struct jsl_pool *p, uint64_t now_us,
 			 struct jsl_pool_instance *i);
 /** No successor fits beside the instances of @v. Returns true if one stops first. */

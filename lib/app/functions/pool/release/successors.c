@@ -49,8 +49,7 @@ bool jsl_pool__needs_successor(const struct jsl_pool_version *v)
 }
 
 /* The oldest of the most impaired instances of @v, or NULL. */
-static struct jsl_pool_instance *find_worst(const struct jsl_pool_version *v,
-					    const struct jsl_pool_instance *except)
+static struct jsl_pool_instance *find_worst(const struct jsl_pool_version *v)
 {
 	struct jsl_pool_instance *worst = NULL;
 	enum pool_condition condition = POOL_GOOD;
@@ -58,8 +57,7 @@ static struct jsl_pool_instance *find_worst(const struct jsl_pool_version *v,
 	jsl_list_foreach (it, &v->instances) {
 		struct jsl_pool_instance *i = pool_instance_of(it);
 
-		if (i->state == POOL_SERVING && i != except &&
-		    pool_condition_of(i) > condition) {
+		if (i->state == POOL_SERVING && pool_condition_of(i) > condition) {
 			worst = i;
 			condition = pool_condition_of(i);
 		}
@@ -77,8 +75,9 @@ static void retire_replaced(struct jsl_pool *p, struct jsl_pool_instance *i)
 
 void jsl_pool__take_over(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
 {
-	struct jsl_pool_instance *old = find_worst(i->version, i);
+	struct jsl_pool_instance *old = find_worst(i->version);
 
+	jsl_pool__set_role(i, POOL_REGULAR);
 	if (old == NULL || old->calls + old->streams == 0)
 		i->unused_us = now_us;
 	if (old == NULL)
@@ -90,7 +89,7 @@ void jsl_pool__take_over(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_in
 /* An unhealthy instance may recover, whereas a new one might not even start. */
 bool jsl_pool__stop_first(struct jsl_pool *p, struct jsl_pool_version *v)
 {
-	struct jsl_pool_instance *i = find_worst(v, NULL);
+	struct jsl_pool_instance *i = find_worst(v);
 
 	if (pool_count(v, POOL_STARTING | POOL_LEAVING) > 0)
 		return false;
