@@ -31,7 +31,7 @@ from services import SPRING_HEAP_MB, SPRING_PATH, spring_jar, upload
 CORES = len(os.sched_getaffinity(0))
 APPLICATIONS, FIRST_PORT = 20, 29601
 CAPACITY_S, OVERLOAD_S, TIMEOUT_S, WARM_UP_S = 10, 40, 3, 15
-CONCURRENCY = 4
+CONCURRENCY, CAPACITY_ROUNDS = 4, 3
 WORKLOADS = {
     "200 ms of waiting": "java.util.concurrent.locks.LockSupport.parkNanos(200_000_000);",
     "100 ms of CPU": """var clock = java.lang.management.ManagementFactory.getThreadMXBean();
@@ -107,7 +107,9 @@ def overload(_args: argparse.Namespace) -> None:
         path = cluster.deploy("slow", HANDLER.replace("byte[] body", f"{work} byte[] body"),
                               concurrency=CONCURRENCY, max_instances=1)
         cluster.ok("GET", path)
-        capacity = wrk.run(CAPACITY_S, 2 * CONCURRENCY, cluster.url(path))["rate"]
+        # The background work of a new cluster can lower the first rates.
+        capacity = max(wrk.run(CAPACITY_S, 2 * CONCURRENCY, cluster.url(path))["rate"]
+                       for _ in range(CAPACITY_ROUNDS))
         served = goodput(cluster, path, 2 * capacity)
         cluster.close()
         lab.row(name, f"{capacity:.1f}", f"{served:.1f}")
@@ -130,7 +132,7 @@ def warm(args: argparse.Namespace) -> None:
     rounds = [[rate(url, args.i) for url in urls] for _ in range(args.n)]
     for cluster in clusters:
         cluster.close()
-    lab.row("", "previous", "this version")
+    lab.row("", "previous", "current")
     lab.row("calls a second", *(f"{lab.percentile(rates, 50):.0f}" for rates in zip(*rounds)))
     verdict("rate / previous", lab.percentile([new / old for old, new in rounds], 50), 0.95, 1)
 
