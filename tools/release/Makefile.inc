@@ -1,6 +1,7 @@
 # The checks of a release beyond make check (doc/internals/releasing.md). Alone, a check is skipped
 # if its tool is missing. make release runs them all, and fails in that case.
-EXTRA_DIST += %D%/abi.ini %D%/cppcheck.txt %D%/released.txt %D%/skips.txt .clang-tidy
+EXTRA_DIST += %D%/abi.ini %D%/abi_private.ini \
+	%D%/cppcheck.txt %D%/released.txt %D%/skips.txt .clang-tidy
 
 release:
 	@unset MAKEFLAGS MFLAGS MAKELEVEL MAKEOVERRIDES; $(srcdir)/check.sh --release $(PARTS)

@@ -28,6 +28,7 @@ compare() {
 	rc=0
 	report=$(abidiff "$@" --headers-dir1 "$previous/include" --headers-dir2 "$JSL_SRC/include" \
 		--headers-dir2 "$JSL_BUILD/compat" \
+		--suppressions "$JSL_SRC/tools/release/abi_private.ini" \
 		"$previous/lib/.libs/libjsl.so" "$JSL_BUILD/lib/.libs/libjsl.so") || rc=$?
 	[ $((rc & 3)) = 0 ] || {
 		echo "$report"
