@@ -7,7 +7,8 @@
 Run by make bench-machine; needs wrk and Maven. The parts:
 
     restart   the time until 20 copies of examples/spring-boot are up: after the peer and the
-              gateway were killed, and with one `java -jar` for each core at a time
+              gateway were killed, and with one `java -jar` for each core at a time. This part
+              takes more than a quarter of an hour
     overload  the responses that reach impatient clients, who send twice the capacity
     warm      the rate of warm calls beside the previous release. JSL_PREVIOUS must name a build of
               it with the same compiler flags
