@@ -572,7 +572,7 @@ W8_RESERVE|functions|2000|a start reserves its memory
 W8_SHARE|functions|1|a key within its share is safe
 W8_MINIMUM|functions|1|a minimum never evicts
 W8_GROWTH|functions|1|instances that grow are evicted
-W8_STARTING|functions|1|slow starts above a share give way
+W8_STARTING|pool_starts|0|slow starts above a share give way
 W8_KEY|functions|200|a key's instances have a bound
 W8_QUEUE|functions|1|a key leaves room in the queue
 W9_RUNNING|functions|200|an instance stops after its calls

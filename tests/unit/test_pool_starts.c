@@ -317,6 +317,18 @@ START_TEST(a_short_start_cannot_take_back_the_memory_that_it_has_lost)
 }
 END_TEST
 
+START_TEST(starts_that_hang_give_up_memory_above_their_share)
+{
+	begin_without_reserve(200);
+	SETTINGS(1).min_here = 2;
+	w.versions[1].waits_until = DAY_MS;
+	describe(1);
+	pass(2000);
+	ck_assert_uint_eq(delay_of(2), END_MS);
+	ck_assert_uint_eq(EVICTIONS(1), 1);
+}
+END_TEST
+
 SUITE_MAIN("pool_starts", owners_take_turns_on_the_cores,
 	   a_busy_owner_does_not_keep_its_turn,
 	   starts_that_hang_give_a_core_to_another_owner,
@@ -331,4 +343,5 @@ SUITE_MAIN("pool_starts", owners_take_turns_on_the_cores,
 	   a_minimum_that_has_borrowed_evicts_nothing,
 	   a_borrower_that_outgrows_the_reserve_is_evicted,
 	   a_new_version_reserves_the_peak_of_its_predecessor,
-	   a_short_start_cannot_take_back_the_memory_that_it_has_lost)
+	   a_short_start_cannot_take_back_the_memory_that_it_has_lost,
+	   starts_that_hang_give_up_memory_above_their_share)

@@ -499,8 +499,9 @@ static void keys_take_turns_to_start(struct world *w)
 	call(w, modest, 1, true);
 	world_run(w, 3 * SECONDS);
 	settings.key = 1;
-	settings.settings.max_instances = settings.settings.min_instances = 32;
-	add(w, settings);
+	settings.start_us = 2 * SECONDS;
+	while (w->n_functions < FUNCTIONS_MAX)
+		call(w, add(w, settings), 1, true);
 	world_run(w, SECONDS);
 	call(w, modest, 1, true);
 	world_run(w, SECONDS);
