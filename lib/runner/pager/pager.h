@@ -52,14 +52,22 @@ void *pager_allocate(size_t size);
 
 /* scan.c */
 
-/** Receives the address of a page. If it is @anonymous, a drop fills it with zeros. */
-typedef void (*pager_page_fn)(void *arg, uint64_t address, bool anonymous);
+/** Adjacent pages of one mapping. If they are @anonymous, a drop fills them with zeros.
+ */
+struct pager_run {
+	uint64_t address;
+	size_t n_pages;
+	bool anonymous;
+};
+
+typedef void (*pager_run_fn)(void *arg, struct pager_run run);
 
 /**
- * Call @fn for each written page of a private, writable mapping. Returns a sealed memory
- * file (given) with a struct jsl_pager_range for each mapping that has such a page.
+ * Call @fn for the written pages of the private, writable mappings. Returns a sealed
+ * memory file (given) with a struct jsl_pager_range for each mapping that has such a
+ * page.
  */
-int pager_scan(pager_page_fn fn, void *arg);
+int pager_scan(pager_run_fn fn, void *arg);
 
 /* record.c */
 

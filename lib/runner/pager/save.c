@@ -15,6 +15,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "base/util.h"
+
 /* For ioprio_set(2). The idle class is not used, because a busy disk would starve it. */
 enum { IO_OF_PROCESS = 1, IO_LOWEST_BEST_EFFORT = 2 << 13 | 7 };
 
@@ -56,20 +58,41 @@ static struct jsl_pager_extent append_index(struct save *s)
 	return append(s, &s->index, offsetof(struct pager_index, chunks) + extent_bytes);
 }
 
-static void add_page(void *arg, uint64_t address, bool anonymous)
+/** Read the first @n pages of @run into the free part of the chunk. */
+static void read_pages(struct pager_chunk *c, const struct pager_run *run, size_t n)
 {
 	static const uint8_t zeros[PAGER_PAGE];
-	struct save *s = arg;
-	uint8_t *page = s->chunk.pages[s->chunk.n_pages];
+	size_t first = (size_t)c->n_pages, size = n * PAGER_PAGE;
 
 	errno = ESRCH; /* what a short read means */
-	if (pread(JSL_PAGER_FD_MEM, page, PAGER_PAGE, (off_t)address) != PAGER_PAGE)
+	if (pread(JSL_PAGER_FD_MEM, c->pages + first, size, (off_t)run->address) !=
+	    (ssize_t)size)
 		pager_cannot("read the JVM's memory");
-	if (anonymous && memcmp(page, zeros, PAGER_PAGE) == 0)
-		return;
-	s->chunk.addresses[s->chunk.n_pages++] = address;
-	if (s->chunk.n_pages == PAGER_CHUNK_PAGES)
-		append_chunk(s);
+	for (size_t i = 0; i < n; i++) {
+		const uint8_t *page = c->pages[first + i];
+
+		if (run->anonymous && memcmp(page, zeros, PAGER_PAGE) == 0)
+			continue;
+		if (c->n_pages < first + i)
+			memcpy(c->pages[c->n_pages], page, PAGER_PAGE);
+		c->addresses[c->n_pages++] = run->address + i * PAGER_PAGE;
+	}
+}
+
+static void add_run(void *arg, struct pager_run run)
+{
+	struct save *s = arg;
+
+	while (run.n_pages > 0) {
+		size_t n = (size_t)jsl_min(run.n_pages,
+					   PAGER_CHUNK_PAGES - s->chunk.n_pages);
+
+		read_pages(&s->chunk, &run, n);
+		if (s->chunk.n_pages == PAGER_CHUNK_PAGES)
+			append_chunk(s);
+		run.address += n * PAGER_PAGE;
+		run.n_pages -= n;
+	}
 }
 
 void pager_save(const struct jsl_pager_request *request,
@@ -85,7 +108,7 @@ void pager_save(const struct jsl_pager_request *request,
 	s->fd = pager_create(request->dir);
 	pager_codec_init(&s->codec, secret->key);
 
-	ret_files->ranges = pager_scan(add_page, s);
+	ret_files->ranges = pager_scan(add_run, s);
 	if (s->chunk.n_pages > 0)
 		append_chunk(s);
 	secret->index = append_index(s);

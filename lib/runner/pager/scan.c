@@ -33,7 +33,7 @@ struct mapping {
 };
 
 struct scan {
-	pager_page_fn fn;
+	pager_run_fn fn;
 	void *arg;
 	uint64_t bytes_left; /* of address space */
 	struct jsl_pager_range *ranges;
@@ -101,9 +101,14 @@ static bool visit_pages(const struct scan *s, const struct mapping *m)
 
 		read_entries(page, n, entries);
 		for (size_t i = 0; i < n; i++) {
-			if (!is_written(entries[i]))
+			struct pager_run run = {.address = (page + i) * PAGER_PAGE,
+						.anonymous = m->anonymous};
+
+			for (; i < n && is_written(entries[i]); i++)
+				run.n_pages++;
+			if (run.n_pages == 0)
 				continue;
-			s->fn(s->arg, (page + i) * PAGER_PAGE, m->anonymous);
+			s->fn(s->arg, run);
 			found = true;
 		}
 	}
@@ -139,7 +144,7 @@ static int publish_ranges(const struct scan *s)
 	return fd;
 }
 
-int pager_scan(pager_page_fn fn, void *arg)
+int pager_scan(pager_run_fn fn, void *arg)
 {
 	struct scan s = {.fn = fn, .arg = arg};
 	char *rest = read_maps();
