@@ -373,6 +373,16 @@ JSL_API void jsl_runner_free(struct jsl_runner *r);
 JSL_API void jsl_runner_warm(struct jsl_runner *r, bool on);
 
 /**
+ * Lets instances keep their images after a wake, so that their next hibernation writes
+ * only the pages that have changed. Beyond the limit, the instances that woke first lose
+ * their images. All lose them if a save finds the disk full. The initial limit is 0.
+ *
+ * @param r     the runner
+ * @param bytes the disk space for all images of instances that are awake
+ */
+JSL_API void jsl_runner_set_image_cache(struct jsl_runner *r, uint64_t bytes);
+
+/**
  * Replaces jsl_runner_opts.network, also for running jobs and instances. Their
  * connections that the new list does not allow are reset.
  *

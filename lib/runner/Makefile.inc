@@ -96,7 +96,7 @@ lib_libjsl_internal_la_SOURCES += \
 pkglibexec_PROGRAMS += %D%/jsl-pager
 %C%_jsl_pager_SOURCES = %D%/pager/jsl-pager.c %D%/pager/pager.h %D%/pager/pager_proto.h \
 	%D%/pager/disk.c %D%/pager/record.c %D%/pager/reply.c %D%/pager/restore.c \
-	%D%/pager/save.c %D%/pager/scan.c
+	%D%/pager/base.c %D%/pager/save.c %D%/pager/scan.c
 %C%_jsl_pager_CFLAGS = $(AM_CFLAGS) $(PAGER_CFLAGS) -pthread
 %C%_jsl_pager_LDADD = $(PAGER_LIBS)
 

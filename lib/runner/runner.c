@@ -157,6 +157,11 @@ int jsl_runner_set_network(struct jsl_runner *r, const char *const *network, siz
 	return err;
 }
 
+void jsl_runner_set_image_cache(struct jsl_runner *r, uint64_t bytes)
+{
+	jsl_runner__images_limit_cache(&r->images, bytes);
+}
+
 void jsl_runner_warm(struct jsl_runner *r, bool on)
 {
 	r->warm = on;

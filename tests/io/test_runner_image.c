@@ -21,6 +21,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/cleanup.h"
 #include "base/format.h"
 #include "runner/files/image.h"
 #include "runner/pager/pager_proto.h"
@@ -165,7 +166,7 @@ static int wait_for_result(void)
 
 static void begin_save(uint64_t max_bytes)
 {
-	jsl_runner__image_free(&t.image);
+	jsl_runner__image_release(&t.image);
 	reap_pagers();
 	ck_assert_int_eq(jsl_runner__image_save(&t.image, &t.images, &t.source, max_bytes,
 						on_result, NULL),
@@ -511,6 +512,135 @@ START_TEST(an_image_can_be_freed_in_every_phase)
 }
 END_TEST
 
+/* ---- updates ---- */
+
+/** Returns a mapping of the file, which is in the cache. */
+static uint8_t *sleep_once(void)
+{
+	uint8_t *file;
+
+	jsl_runner__images_limit_cache(&t.images, UINT64_MAX);
+	save();
+	file = map_image(NULL);
+	drop_and_restore();
+	return file;
+}
+
+static void flip_byte(size_t offset)
+{
+	t.region[offset] = t.expected[offset] ^= 1;
+}
+
+static void drop_pages(size_t first, size_t n)
+{
+	memset(t.expected + first * PAGE, 0, n * PAGE);
+	ck_assert_int_eq(madvise(t.region + first * PAGE, n * PAGE, MADV_DONTNEED), 0);
+}
+
+START_TEST(updates_follow_changed_new_and_dropped_pages)
+{
+	const uint8_t *base;
+
+	if (!set_up())
+		return;
+	base = sleep_once();
+	for (size_t cycle = 0; cycle < 12; cycle++) {
+		flip_byte(0); /* this page equals the base every second time */
+		flip_byte(SIZE - 1 - cycle);
+		flip_byte(cycle * 100 * PAGE + cycle * 341 + 1);
+		drop_pages(378 + cycle, 1); /* across the end of the first chunk */
+		ck_assert_mem_eq(base, sleep_once(), 16);
+	}
+	tear_down();
+}
+END_TEST
+
+START_TEST(an_update_replaces_the_last_one_with_another_nonce)
+{
+	uint8_t padding[16];
+	const uint8_t *file;
+	uint64_t bytes;
+
+	if (!set_up())
+		return;
+	(void)sleep_once();
+	flip_byte(0);
+	file = sleep_once();
+	bytes = t.images.cache_bytes;
+	memcpy(padding, file + bytes - sizeof(padding), sizeof(padding));
+	(void)sleep_once();
+	ck_assert_uint_eq(t.images.cache_bytes, bytes);
+	ck_assert_mem_ne(padding, file + bytes - sizeof(padding), sizeof(padding));
+	tear_down();
+}
+END_TEST
+
+START_TEST(many_new_or_dropped_pages_get_a_new_file)
+{
+	const uint8_t *first, *second;
+
+	if (!set_up())
+		return;
+	first = sleep_once();
+	for (size_t page = 2; page < PAGES; page += 3)
+		flip_byte(page * PAGE);
+	second = sleep_once();
+	ck_assert_mem_ne(first, second, 16);
+	drop_pages(0, PAGES / 4);
+	ck_assert_mem_ne(second, sleep_once(), 16);
+	tear_down();
+}
+END_TEST
+
+START_TEST(a_failed_or_cancelled_update_loses_only_the_file)
+{
+	uint8_t *file;
+
+	if (!set_up())
+		return;
+	file = sleep_once();
+	file[t.images.cache_bytes - 1] ^= 1;
+	expect_failed_save(-EBADMSG, true, "damaged");
+	(void)sleep_once();
+	begin_save(t.images.cache_bytes - 1);
+	ck_assert_int_eq(wait_for_result(), -EDQUOT);
+	(void)sleep_once();
+	begin_save(UINT64_MAX);
+	cancel();
+	(void)sleep_once();
+	tear_down();
+}
+END_TEST
+
+START_TEST(the_cache_yields_to_its_limit_and_to_a_full_disk)
+{
+	struct jsl_runner__image *older, *newer;
+
+	if (!set_up())
+		return;
+	(void)sleep_once();
+	older = jsl_steal(&t.image);
+	(void)sleep_once();
+	newer = jsl_steal(&t.image);
+	jsl_runner__images_limit_cache(&t.images, t.images.cache_bytes - 1);
+	jsl_runner__image_release(&older);
+	jsl_runner__image_release(&newer);
+	ck_assert(older == NULL && newer != NULL);
+	t.images.reserve_bytes = UINT64_MAX;
+	expect_failed_save(-ENOSPC, true, "must stay free");
+	jsl_runner__image_free(&t.image);
+	ck_assert_int_eq(count_fds(), t.n_fds);
+	t.images.reserve_bytes = 0;
+	ck_assert_int_eq(jsl_runner__image_save(&newer, &t.images, &t.source, UINT64_MAX,
+						on_result, NULL),
+			 0);
+	ck_assert_int_eq(wait_for_result(), 0);
+	t.image = newer;
+	drop_and_restore();
+	tear_down();
+}
+END_TEST
+
 SUITE_MAIN("runner_image", dropped_pages_come_back, incompressible_pages_come_back,
 	   written_pages_of_a_file_are_saved_even_if_they_are_zero,
 	   swapped_pages_are_saved_but_guard_pages_are_not,
@@ -520,4 +650,9 @@ SUITE_MAIN("runner_image", dropped_pages_come_back, incompressible_pages_come_ba
 	   an_image_stays_within_its_quota, a_full_disk_fails_the_save,
 	   the_directory_must_be_on_a_disk, the_mappings_are_limited,
 	   a_crashed_or_missing_pager_is_reported, a_stalled_pager_times_out,
-	   an_image_can_be_freed_in_every_phase)
+	   an_image_can_be_freed_in_every_phase,
+	   updates_follow_changed_new_and_dropped_pages,
+	   an_update_replaces_the_last_one_with_another_nonce,
+	   many_new_or_dropped_pages_get_a_new_file,
+	   a_failed_or_cancelled_update_loses_only_the_file,
+	   the_cache_yields_to_its_limit_and_to_a_full_disk)

@@ -35,10 +35,13 @@ struct pager {
 };
 
 struct jsl_runner__image {
+	struct jsl_list link; /* in images->cache, or unlinked */
 	struct jsl_runner__images *images;
-	struct pager *pager; /* during a save or a restore */
+	struct pager *pager;	      /* during a save or a restore */
+	enum jsl_pager_action action; /* of the last pager */
 	int mem;
-	int file; /* -1 except between the save and the restore */
+	int file;	/* -1 during a save, and after a restore unless it is cached */
+	uint64_t bytes; /* of the file */
 	struct jsl_pager_secret secret;
 	jsl_runner__image_fn fn;
 	void *arg;
@@ -46,7 +49,7 @@ struct jsl_runner__image {
 
 static void on_control(evutil_socket_t fd, short what, void *arg);
 
-/** Descriptors that are -1 become /dev/null. A pager without a @file is going to save. */
+/** Descriptors that are -1 become /dev/null. Only a save needs source->maps. */
 static int spawn(struct pager *p, int control,
 		 const struct jsl_runner__image_source *source, int file)
 {
@@ -66,7 +69,7 @@ static int spawn(struct pager *p, int control,
 						 .argv = argv,
 						 .fds = fds,
 						 .n_fds = JSL_COUNT(fds),
-						 .background = file < 0,
+						 .background = source->maps >= 0,
 						 .pid_ns = JSL_PID_NS_NONE};
 
 	if (null < 0)
@@ -141,6 +144,44 @@ static void discard(struct jsl_runner__images *images, int *file)
 		await_exit(p);
 }
 
+static void leave_cache(struct jsl_runner__image *image)
+{
+	if (jsl_list_empty(&image->link))
+		return;
+	jsl_list_remove(&image->link);
+	image->images->cache_bytes -= image->bytes;
+}
+
+static void delete_file(struct jsl_runner__image *image)
+{
+	leave_cache(image);
+	explicit_bzero(&image->secret, sizeof(image->secret));
+	discard(image->images, &image->file);
+}
+
+static void trim_cache(struct jsl_runner__images *images, uint64_t bytes)
+{
+	while (images->cache_bytes > bytes)
+		delete_file(jsl_container_of(images->cache.next, struct jsl_runner__image,
+					     link));
+}
+
+static void enter_cache(struct jsl_runner__image *image)
+{
+	struct jsl_runner__images *images = image->images;
+
+	jsl_io_close(&image->mem);
+	jsl_list_push_back(&images->cache, &image->link);
+	images->cache_bytes += image->bytes;
+	trim_cache(images, images->cache_max_bytes);
+}
+
+void jsl_runner__images_limit_cache(struct jsl_runner__images *images, uint64_t bytes)
+{
+	images->cache_max_bytes = bytes;
+	trim_cache(images, bytes);
+}
+
 /** Kill the pager, if any. Its reply is still read, because that may hold a file. */
 static void dismiss_pager(struct jsl_runner__image *image)
 {
@@ -169,7 +210,9 @@ static void report(struct jsl_runner__image *image, const struct jsl_pager_reply
 	const struct jsl_runner__image_result result = {
 		.err = (int)reply->err,
 		.why = reply->err != 0 ? reply->why : NULL,
-		.temporary = is_temporary((int)reply->err),
+		/* The next attempt would not depend on the old file. */
+		.temporary = image->action == JSL_PAGER_UPDATE ||
+			     is_temporary((int)reply->err),
 		.bytes = reply->bytes,
 		.memory_bytes = reply->memory_bytes,
 		.ranges = ranges};
@@ -212,6 +255,19 @@ static void receive(const struct pager *p, struct jsl_pager_reply *ret_reply,
 		set_failure(ret_reply, -EMFILE, "the worker has too many open files");
 }
 
+static void accept_reply(struct jsl_runner__image *image,
+			 const struct jsl_pager_reply *reply,
+			 struct jsl_pager_files *files)
+{
+	if (image->action != JSL_PAGER_RESTORE) {
+		image->file = jsl_steal_fd(&files->image);
+		image->bytes = reply->bytes;
+		image->secret = reply->secret;
+	} else if (image->file >= 0) {
+		enter_cache(image);
+	}
+}
+
 static void on_reply(struct pager *p)
 {
 	struct jsl_runner__image *image = p->image;
@@ -220,10 +276,10 @@ static void on_reply(struct pager *p)
 
 	receive(p, &reply, &files);
 	await_exit(p);
-	if (image != NULL && reply.err == 0) {
-		image->file = jsl_steal_fd(&files.image);
-		image->secret = reply.secret;
-	}
+	if (reply.err == -ENOSPC)
+		trim_cache(p->images, 0);
+	if (image != NULL && reply.err == 0)
+		accept_reply(image, &reply, &files);
 	explicit_bzero(&reply.secret, sizeof(reply.secret));
 	discard(p->images, &files.image);
 	if (image != NULL)
@@ -250,7 +306,10 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 		on_timeout(arg);
 }
 
-/** Start a pager for @request, and hand the file of @image over to it. */
+/**
+ * Start a pager for @request. It takes over the file of @image, unless that is going to
+ * be cached. A file is therefore never updated twice from the same generation.
+ */
 static int start(struct jsl_runner__image *image,
 		 const struct jsl_runner__image_source *source,
 		 const struct jsl_pager_request *request, uint32_t timeout_ms)
@@ -261,7 +320,10 @@ static int start(struct jsl_runner__image *image,
 
 	if (p == NULL)
 		return err;
-	jsl_io_close(&image->file);
+	image->action = (enum jsl_pager_action)request->action;
+	if (image->action != JSL_PAGER_RESTORE ||
+	    image->bytes > image->images->cache_max_bytes)
+		jsl_io_close(&image->file);
 	if (event_add(&p->ev, &timeout) < 0) {
 		await_exit(p);
 		return -ENOMEM;
@@ -273,15 +335,25 @@ static int start(struct jsl_runner__image *image,
 	return 0;
 }
 
-int jsl_runner__image_save(struct jsl_runner__image **ret_image,
+static struct jsl_runner__image *image_new(struct jsl_runner__images *images)
+{
+	struct jsl_runner__image *image = malloc(sizeof(*image));
+
+	if (image == NULL)
+		return NULL;
+	*image = (struct jsl_runner__image){.images = images, .mem = -1, .file = -1};
+	jsl_list_init(&image->link);
+	return image;
+}
+
+int jsl_runner__image_save(struct jsl_runner__image **image,
 			   struct jsl_runner__images *images,
 			   const struct jsl_runner__image_source *source,
 			   uint64_t max_bytes, jsl_runner__image_fn fn, void *arg)
 {
-	struct jsl_pager_request request = {.action = JSL_PAGER_SAVE,
-					    .max_bytes = max_bytes,
+	struct jsl_pager_request request = {.max_bytes = max_bytes,
 					    .reserve_bytes = images->reserve_bytes};
-	struct jsl_runner__image *image;
+	struct jsl_runner__image *i;
 	int err;
 
 	if (images->dir == NULL)
@@ -289,17 +361,21 @@ int jsl_runner__image_save(struct jsl_runner__image **ret_image,
 	if (strlen(images->dir) >= sizeof(request.dir))
 		return -ENAMETOOLONG;
 	strcpy(request.dir, images->dir);
-	image = malloc(sizeof(*image));
-	if (image == NULL)
+	i = *image != NULL ? jsl_steal(image) : image_new(images);
+	if (i == NULL)
 		return -ENOMEM;
-	*image = (struct jsl_runner__image){
-		.images = images, .file = -1, .fn = fn, .arg = arg};
-	image->mem = fcntl(source->mem, F_DUPFD_CLOEXEC, 0);
-	err = image->mem < 0 ? -errno : start(image, source, &request, SAVE_MS);
+	assert(i->mem < 0 && i->pager == NULL);
+	leave_cache(i);
+	request.action = i->file >= 0 ? JSL_PAGER_UPDATE : JSL_PAGER_SAVE;
+	request.secret = i->secret;
+	i->fn = fn;
+	i->arg = arg;
+	i->mem = fcntl(source->mem, F_DUPFD_CLOEXEC, 0);
+	err = i->mem < 0 ? -errno : start(i, source, &request, SAVE_MS);
+	explicit_bzero(&request.secret, sizeof(request.secret));
 	if (err != 0)
-		jsl_runner__image_free(&image);
-	else
-		*ret_image = image;
+		jsl_runner__image_free(&i);
+	*image = i;
 	return err;
 }
 
@@ -326,10 +402,15 @@ void jsl_runner__image_free(struct jsl_runner__image **image)
 	if (i == NULL)
 		return;
 	dismiss_pager(i);
-	explicit_bzero(&i->secret, sizeof(i->secret));
 	jsl_io_close(&i->mem);
-	discard(i->images, &i->file);
+	delete_file(i);
 	free(i);
+}
+
+void jsl_runner__image_release(struct jsl_runner__image **image)
+{
+	if (*image != NULL && jsl_list_empty(&(*image)->link))
+		jsl_runner__image_free(image);
 }
 
 /** Returns @path (given) as a pager needs it, whose working directory is "/"; or NULL. */
@@ -351,6 +432,7 @@ int jsl_runner__images_init(struct jsl_runner__images *images,
 	images->host = host;
 	images->reserve_bytes = reserve_bytes;
 	jsl_list_init(&images->pagers);
+	jsl_list_init(&images->cache);
 	images->pager = pager != NULL ? absolute(pager) : NULL;
 	images->dir = dir != NULL ? absolute(dir) : NULL;
 	if (images->pager == NULL || (dir != NULL && images->dir == NULL))

@@ -7,6 +7,9 @@
  * A short-lived process, jsl-pager, creates, reads and closes the file, because the loop
  * must not wait for a disk (F6). Between the save and the restore, an image consists of
  * only its key and two descriptors. No sandbox sees the file or the key.
+ *
+ * If the cache has space, the file stays after a restore. The next save then writes only
+ * the pages that have changed.
  */
 
 #include "base/list.h"
@@ -20,6 +23,8 @@ struct jsl_runner__images {
 	char *dir;		/* NULL: every save fails */
 	uint64_t reserve_bytes; /* the disk space that images leave free */
 	struct jsl_list pagers; /* the processes that have not been reaped */
+	struct jsl_list cache;	/* restored images that have a file, the oldest first */
+	uint64_t cache_bytes, cache_max_bytes;
 };
 
 /** Files in /proc/PID of the stopped process. @mem is open for reading and writing. */
@@ -48,17 +53,18 @@ typedef void (*jsl_runner__image_fn)(void *arg,
  * (borrowed) to a file of at most @max_bytes. This does not change the process. @fn is
  * called once, within a time limit. After an error, the image can only be freed.
  *
- * Returns 0 with *@ret_image (given); -ENOTSUP without a directory; another -errno.
+ * *@image is NULL, or what jsl_runner__image_release() has left of an earlier save.
+ * Returns 0 with *@image (given); -ENOTSUP without a directory; another -errno.
  */
-int jsl_runner__image_save(struct jsl_runner__image **ret_image,
+int jsl_runner__image_save(struct jsl_runner__image **image,
 			   struct jsl_runner__images *images,
 			   const struct jsl_runner__image_source *source,
 			   uint64_t max_bytes, jsl_runner__image_fn fn, void *arg);
 
 /**
  * Start to copy a saved image back into its process. @fn is called once, within a time
- * limit, and then the image can only be freed. Unless @fn reports success, the process
- * must never run again.
+ * limit, and then the image can only be released or freed. Unless @fn reports success,
+ * the process must never run again.
  *
  * Returns 0 or -errno. After -EMFILE, -ENFILE or -EAGAIN, you may call it again.
  */
@@ -71,6 +77,13 @@ int jsl_runner__image_restore(struct jsl_runner__image *image, jsl_runner__image
  * at once.
  */
 void jsl_runner__image_free(struct jsl_runner__image **image);
+
+/** Like jsl_runner__image_free(), but does nothing if *@image is in the cache. */
+void jsl_runner__image_release(struct jsl_runner__image **image);
+
+/** Set the size of the cache, which is 0 at first, and delete the files that exceed it.
+ */
+void jsl_runner__images_limit_cache(struct jsl_runner__images *images, uint64_t bytes);
 
 /**
  * Call this after jsl_runner__host_find(). @dir (copied) may be NULL. A missing pager or

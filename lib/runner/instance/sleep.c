@@ -150,7 +150,8 @@ static enum progress resume(struct jsl_runner__sleep *s)
 {
 	uint64_t now_us = jsl_now_us();
 
-	release_files(s);
+	close_proc(s);
+	jsl_runner__image_release(&s->image);
 	if (now_us < s->stale_us)
 		return start_timer(s, (s->stale_us - now_us) / 1000 + 1);
 	s->stale_us = 0;

@@ -82,13 +82,16 @@ void pager_write(int fd, const struct jsl_pager_request *request,
 	empty_cache(fd);
 }
 
-void pager_read(int fd, const struct jsl_pager_extent *extent, uint8_t *ret_record)
+void pager_load(struct pager_codec *codec, const struct jsl_pager_extent *extent,
+		void *ret_data, size_t size)
 {
-	size_t size = pager_record_size(extent);
-	ssize_t n = pread(fd, ret_record, size, (off_t)extent->offset);
+	size_t record_size = pager_record_size(extent);
+	ssize_t n = pread(JSL_PAGER_FD_IMAGE, codec->record, record_size,
+			  (off_t)extent->offset);
 
 	if (n < 0)
 		pager_cannot("read the image");
-	if ((size_t)n < size)
+	if ((size_t)n < record_size)
 		pager_fail(-EBADMSG, "the image is damaged");
+	pager_decode(codec, extent, ret_data, size);
 }

@@ -45,8 +45,9 @@ int main(void)
 	set_up();
 	if (n != sizeof(request))
 		pager_fail(-EPROTO, "jsl-pager belongs to another version of libjsl");
-	if (request.action == JSL_PAGER_SAVE) {
+	if (request.action != JSL_PAGER_RESTORE) {
 		pager_save(&request, &reply, &files);
+		explicit_bzero(&request.secret, sizeof(request.secret));
 		pager_finish(&reply, &files);
 	}
 	pager_restore(&request.secret);

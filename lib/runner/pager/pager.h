@@ -4,8 +4,10 @@
 
 /*
  * The parts of jsl-pager. An image is a sequence of records, each compressed and
- * encrypted by itself, so that threads can restore them in any order. Every record is a
- * chunk of pages, except for the last one, which is the index of the chunks.
+ * encrypted by itself, so that threads can restore them in any order. The first save
+ * writes the base, which consists of chunks of pages, each followed by their digests. An
+ * update replaces what follows the base with chunks of the pages that differ from it. The
+ * last record is always the index.
  *
  * The process serves one request, so no function returns an error: it calls pager_fail().
  */
@@ -18,6 +20,7 @@
 enum {
 	PAGER_PAGE = 4096, /* bytes; also the alignment for direct I/O */
 	PAGER_CHUNK_PAGES = 256,
+	PAGER_DIGEST_BYTES = 16,
 	PAGER_CHUNKS_MAX = 1 << 15 /* 32 GB of pages */
 };
 
@@ -28,10 +31,29 @@ struct pager_chunk {
 	uint8_t pages[PAGER_CHUNK_PAGES][PAGER_PAGE];
 };
 
-/** Its record ends after the last extent that is in use. */
+/** Describes the pages of a chunk, which are in the order of their addresses. */
+struct pager_digests {
+	uint64_t n_pages;
+	uint64_t addresses[PAGER_CHUNK_PAGES];
+	uint8_t digests[PAGER_CHUNK_PAGES][PAGER_DIGEST_BYTES];
+};
+
+struct pager_entry {
+	struct jsl_pager_extent chunk;
+	struct jsl_pager_extent digests;    /* only in the base */
+	bool is_current[PAGER_CHUNK_PAGES]; /* false: the page has changed, or is gone */
+};
+
+struct pager_size {
+	uint64_t chunks, pages, bytes;
+};
+
+/** Its record ends after the last entry that is in use. */
 struct pager_index {
+	struct pager_size base;
+	uint8_t digest_key[JSL_PAGER_KEY_BYTES];
 	uint64_t n_chunks;
-	struct jsl_pager_extent chunks[PAGER_CHUNKS_MAX];
+	struct pager_entry entries[PAGER_CHUNKS_MAX];
 };
 
 /* reply.c */
@@ -73,8 +95,9 @@ int pager_scan(pager_run_fn fn, void *arg);
 
 /** Converts between data and records. Each thread needs its own. */
 struct pager_codec {
-	const uint8_t *key; /* borrowed */
-	uint8_t *record;    /* as it is on the disk */
+	const uint8_t *key;  /* borrowed */
+	uint8_t *record;     /* as it is on the disk */
+	uint32_t generation; /* of the records that it encodes */
 };
 
 void pager_codec_init(struct pager_codec *codec, const uint8_t *key);
@@ -82,13 +105,36 @@ void pager_codec_init(struct pager_codec *codec, const uint8_t *key);
 /** The bytes that a record occupies on the disk. */
 size_t pager_record_size(const struct jsl_pager_extent *extent);
 
-/** Encode a chunk or an index into codec->record. Use each @offset only once. */
+/** Encode @data into codec->record. Use each @offset only once in a generation. */
 struct jsl_pager_extent pager_encode(struct pager_codec *codec, uint64_t offset,
 				     const void *data, size_t size);
 
 /** Authenticate codec->record, and decode it into at most @size bytes. */
 void pager_decode(struct pager_codec *codec, const struct jsl_pager_extent *extent,
 		  void *ret_data, size_t size);
+
+/* base.c */
+
+/** Compares pages with the base of an image, in the order of their addresses. */
+struct pager_base {
+	struct pager_index *index;
+	struct pager_codec *codec;
+	struct evp_cipher_ctx_st *mac;
+	size_t next_chunk, page;
+	struct pager_digests digests; /* of the chunk before next_chunk */
+};
+
+/** Removes the last update from @index, and marks all pages of its base as outdated. */
+void pager_base_init(struct pager_base *b, struct pager_index *index,
+		     struct pager_codec *codec);
+
+void pager_base_deinit(struct pager_base *b);
+
+void pager_base_digest(struct pager_base *b, const struct pager_chunk *chunk,
+		       struct pager_digests *ret_digests);
+
+/** Returns true, and marks it as current, if the base has this @page at this @address. */
+bool pager_base_reuse(struct pager_base *b, uint64_t address, const uint8_t *page);
 
 /* disk.c */
 
@@ -99,7 +145,9 @@ int pager_create(const char *dir);
 void pager_write(int fd, const struct jsl_pager_request *request,
 		 const struct jsl_pager_extent *extent, const uint8_t *record);
 
-void pager_read(int fd, const struct jsl_pager_extent *extent, uint8_t *ret_record);
+/** Read a record of the inherited image, and decode it into at most @size bytes. */
+void pager_load(struct pager_codec *codec, const struct jsl_pager_extent *extent,
+		void *ret_data, size_t size);
 
 /* save.c and restore.c */
 

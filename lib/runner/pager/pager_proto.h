@@ -24,7 +24,11 @@ enum {
 enum { JSL_PAGER_KEY_BYTES = 32, JSL_PAGER_TAG_BYTES = 16, JSL_PAGER_WHY_BYTES = 160 };
 enum { JSL_PAGER_RANGES_MAX = 1 << 16 };
 
-enum jsl_pager_action { JSL_PAGER_SAVE = 1, JSL_PAGER_RESTORE };
+enum jsl_pager_action {
+	JSL_PAGER_SAVE = 1,
+	JSL_PAGER_RESTORE,
+	JSL_PAGER_UPDATE /* like SAVE, but it may reuse the file of the last save */
+};
 
 /** A mapping whose pages can be dropped, because the image has all that were written. */
 struct jsl_pager_range {
@@ -34,7 +38,8 @@ struct jsl_pager_range {
 /** Locates and authenticates one record of an image. */
 struct jsl_pager_extent {
 	uint64_t offset;
-	uint64_t length; /* compressed, without padding */
+	uint32_t length;     /* compressed, without padding */
+	uint32_t generation; /* the number of earlier saves to this file */
 	uint8_t tag[JSL_PAGER_TAG_BYTES];
 };
 
@@ -49,7 +54,7 @@ struct jsl_pager_request {
 	uint64_t max_bytes;		/* SAVE: of the file */
 	uint64_t reserve_bytes;		/* SAVE: to leave free on the disk */
 	char dir[PATH_MAX];		/* SAVE */
-	struct jsl_pager_secret secret; /* RESTORE */
+	struct jsl_pager_secret secret; /* RESTORE and UPDATE */
 };
 
 struct jsl_pager_reply {

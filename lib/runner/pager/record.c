@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * A record is compressed with LZ4, padded to whole pages, and encrypted with AES-256-GCM.
- * Each image has its own key, so the record's offset can be the nonce, which also ties
- * the record to its position. Only authenticated bytes reach the decompressor.
+ * Each image has its own key, so the record's offset and generation can be the nonce,
+ * which also ties the record to its position. Only authenticated bytes reach the
+ * decompressor.
  */
 
 #include "config.h"
@@ -16,16 +17,16 @@
 #include <string.h>
 
 enum {
-	DATA_MAX = sizeof(struct pager_chunk),
+	DATA_MAX = sizeof(struct pager_index),
 	COMPRESSED_MAX = LZ4_COMPRESSBOUND(DATA_MAX),
 	NONCE_BYTES = 12
 };
 
-_Static_assert(sizeof(struct pager_index) <= DATA_MAX, "the index is one record");
+_Static_assert(sizeof(struct pager_chunk) <= DATA_MAX, "a chunk is one record");
 
 void pager_codec_init(struct pager_codec *codec, const uint8_t *key)
 {
-	codec->key = key;
+	*codec = (struct pager_codec){.key = key};
 	codec->record = pager_allocate(COMPRESSED_MAX + PAGER_PAGE);
 }
 
@@ -40,10 +41,12 @@ static EVP_CIPHER_CTX *run_cipher(struct pager_codec *codec,
 				  const struct jsl_pager_extent *extent, bool encrypt)
 {
 	EVP_CIPHER_CTX *ctx = EVP_CIPHER_CTX_new();
-	uint8_t nonce[NONCE_BYTES] = {0};
+	uint8_t nonce[NONCE_BYTES];
 	int size = (int)pager_record_size(extent), n;
 
 	memcpy(nonce, &extent->offset, sizeof(extent->offset));
+	memcpy(nonce + sizeof(extent->offset), &extent->generation,
+	       sizeof(extent->generation));
 	if (ctx == NULL ||
 	    EVP_CipherInit_ex(ctx, EVP_aes_256_gcm(), NULL, codec->key, nonce, encrypt) !=
 		    1 ||
@@ -57,7 +60,8 @@ struct jsl_pager_extent pager_encode(struct pager_codec *codec, uint64_t offset,
 {
 	int n = LZ4_compress_default(data, (char *)codec->record, (int)size,
 				     COMPRESSED_MAX);
-	struct jsl_pager_extent extent = {.offset = offset, .length = (uint64_t)n};
+	struct jsl_pager_extent extent = {
+		.offset = offset, .length = (uint32_t)n, .generation = codec->generation};
 	EVP_CIPHER_CTX *ctx;
 
 	assert(size <= DATA_MAX && n > 0);

@@ -21,34 +21,37 @@ struct restore {
 	struct pager_index index;
 };
 
-static void load(struct pager_codec *codec, const struct jsl_pager_extent *extent,
-		 void *ret_data, size_t size)
-{
-	pager_read(JSL_PAGER_FD_IMAGE, extent, codec->record);
-	pager_decode(codec, extent, ret_data, size);
-}
-
-/** The number of pages from @first on that have consecutive addresses. */
-static size_t count_adjacent(const struct pager_chunk *c, size_t first)
+/** The number of current pages from @first on that have consecutive addresses. */
+static size_t count_adjacent(const struct pager_chunk *c, const bool *is_current,
+			     size_t first)
 {
 	size_t end = first + 1;
 
-	while (end < c->n_pages &&
+	while (end < c->n_pages && is_current[end] &&
 	       c->addresses[end] == c->addresses[end - 1] + PAGER_PAGE)
 		end++;
 	return end - first;
 }
 
-static void write_pages(const struct pager_chunk *c)
+static void write_pages(const struct pager_chunk *c, size_t first, size_t n)
+{
+	size_t size = n * PAGER_PAGE;
+	off_t address = (off_t)c->addresses[first];
+
+	errno = EIO; /* a short write has no error number */
+	if (pwrite(JSL_PAGER_FD_MEM, c->pages + first, size, address) != (ssize_t)size)
+		pager_cannot("write the JVM's memory");
+}
+
+static void write_chunk(const struct pager_chunk *c, const bool *is_current)
 {
 	for (size_t i = 0; i < c->n_pages;) {
-		size_t n = count_adjacent(c, i), size = n * PAGER_PAGE;
-		off_t address = (off_t)c->addresses[i];
+		size_t n = 1;
 
-		errno = EIO; /* a short write has no error number */
-		if (pwrite(JSL_PAGER_FD_MEM, c->pages + i, size, address) !=
-		    (ssize_t)size)
-			pager_cannot("write the JVM's memory");
+		if (is_current[i]) {
+			n = count_adjacent(c, is_current, i);
+			write_pages(c, i, n);
+		}
 		i += n;
 	}
 }
@@ -62,8 +65,10 @@ static void *restore_chunks(void *arg)
 
 	pager_codec_init(&codec, r->key);
 	while ((i = atomic_fetch_add(&r->next_chunk, 1)) < r->index.n_chunks) {
-		load(&codec, &r->index.chunks[i], chunk, sizeof(*chunk));
-		write_pages(chunk);
+		const struct pager_entry *entry = &r->index.entries[i];
+
+		pager_load(&codec, &entry->chunk, chunk, sizeof(*chunk));
+		write_chunk(chunk, entry->is_current);
 	}
 	return NULL;
 }
@@ -77,7 +82,7 @@ void pager_restore(const struct jsl_pager_secret *secret)
 
 	r->key = secret->key;
 	pager_codec_init(&codec, r->key);
-	load(&codec, &secret->index, &r->index, sizeof(r->index));
+	pager_load(&codec, &secret->index, &r->index, sizeof(r->index));
 	/* If a thread cannot be created, the others do its share. */
 	while (n < EXTRA_THREADS &&
 	       pthread_create(&threads[n], NULL, restore_chunks, r) == 0)

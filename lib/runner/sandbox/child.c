@@ -145,6 +145,22 @@ static void die_with_parent(const struct birth *b, int stat)
 	(void)close(stat);
 }
 
+/*
+ * If the kernel schedules each session as a group, the group has a priority too. Only
+ * root sets it, because the kernel allows all ordinary users together one change in
+ * 100 ms. @nice has one digit.
+ */
+static void write_session_nice(const char *path, int nice)
+{
+	const char digit = (char)('0' + nice);
+	int fd = geteuid() == 0 ? open(path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW) : -1;
+
+	if (fd < 0)
+		return;
+	(void)!write(fd, &digit, 1);
+	(void)close(fd);
+}
+
 static void __attribute__((noreturn)) run_child(const struct jsl_runner__child_opts *o,
 						struct birth *b)
 {
@@ -160,8 +176,10 @@ static void __attribute__((noreturn)) run_child(const struct jsl_runner__child_o
 	if (err != 0)
 		fail("control group");
 	(void)setsid(); /* a process group for jsl_runner__child_kill() */
-	if (o->background)
+	if (o->background) {
 		(void)setpriority(PRIO_PROCESS, 0, JSL_RUNNER__BACKGROUND_NICE);
+		write_session_nice("/proc/self/autogroup", JSL_RUNNER__BACKGROUND_NICE);
+	}
 	stat = open("/proc/self/stat", O_RDONLY | O_CLOEXEC);
 	if (!jsl_runner__pid_ns_mount(o->pid_ns))
 		fail("mounting /proc");
@@ -270,22 +288,12 @@ bool jsl_runner__child_can_background(void)
 	return getrlimit(RLIMIT_NICE, &nice) == 0 && nice.rlim_cur >= RLIMIT_NICE_OF_0;
 }
 
-/*
- * If the kernel schedules each session as a group, the group has a priority too. Only
- * root sets it. The sessions could do so themselves, but the kernel allows all ordinary
- * users together one change in 100 ms.
- */
 static void set_session_nice(pid_t leader, int nice)
 {
-	char text[64];
-	int fd;
+	char path[64];
 
-	snprintf(text, sizeof(text), "/proc/%d/autogroup", (int)leader);
-	fd = geteuid() == 0 ? open(text, O_WRONLY | O_CLOEXEC | O_NOFOLLOW) : -1;
-	if (fd < 0)
-		return;
-	(void)!write(fd, text, (size_t)snprintf(text, sizeof(text), "%d", nice));
-	(void)close(fd);
+	snprintf(path, sizeof(path), "/proc/%d/autogroup", (int)leader);
+	write_session_nice(path, nice);
 }
 
 void jsl_runner__child_to_background(pid_t leader)

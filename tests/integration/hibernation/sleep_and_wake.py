@@ -45,6 +45,15 @@ class Sleep(unittest.TestCase):
         self.assertEqual(counted + 1, peer.client.metrics()["jsl_instance_wake_seconds_count"])
         self.f.await_log("note: the instance has woken in")
 
+    def test_a_short_wake_reuses_the_image(self) -> None:
+        def first_record() -> bytes:
+            self.f.expect_wake()
+            self.f.await_state("sleeping")
+            return images(peer)[0].read_bytes()[:4096]
+
+        records = [first_record() for _ in range(4)]  # a collection can cause a new image
+        self.assertLess(len(set(records)), len(records))
+
     def test_a_sleep_resets_outbound_connections(self) -> None:
         self.f.expect_same_instance(f"/connect?{PORT}")
         with database.accept()[0] as connection:

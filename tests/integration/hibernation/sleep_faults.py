@@ -58,7 +58,7 @@ class Faults(unittest.TestCase):
 
     def test_a_damaged_image_is_not_restored(self) -> None:
         content = bytearray(images(peer)[0].read_bytes())
-        middle = slice(len(content) // 2, len(content) // 2 + 8192)  # more than any padding
+        middle = slice(len(content) // 2, len(content) // 2 + 16384)  # a wake skips the digests
         content[middle] = bytes(byte ^ 1 for byte in content[middle])
         images(peer)[0].write_bytes(content)
         self.assert_one_start_recovers()

@@ -4,9 +4,10 @@
 """W25: the settings and quotas that limit sleeping instances."""
 
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
-from fixture import Client, Cluster
-from sleeping_function import Function, require_images
+from fixture import Client, Cluster, wait_for
+from sleeping_function import Function, images, require_images
 
 
 class Limits(unittest.TestCase):
@@ -31,6 +32,21 @@ class Limits(unittest.TestCase):
     def test_the_least_recently_used_image_is_discarded(self) -> None:
         self.start("hibernation-mb = 300")
         self.assert_only_two_sleep("functions.hibernation-mb", "/fill?100")
+
+    def test_a_woken_instance_loses_its_image_to_a_sleeping_one(self) -> None:
+        self.start("hibernation-mb = 260")
+        a = Function(self.cluster, "a", first="/fill?100", idle_ms=5000)
+        a.expect_wake()
+        self.assertEqual(1, len(images(self.cluster.peers[0])))
+
+        def sleepers_while_a_is_busy() -> float:
+            a.expect_same_instance()
+            return self.cluster.peers[0].client.metrics()['jsl_instances{state="sleeping"}']
+
+        with ThreadPoolExecutor() as threads:
+            threads.submit(self.sleeper, "b", "/fill?160")
+            wait_for("b to sleep", sleepers_while_a_is_busy)
+        self.assertEqual(1, len(images(self.cluster.peers[0])))
 
     def test_a_worker_has_a_limit_of_sleeping_instances(self) -> None:
         self.start("max-sleeping = 2")

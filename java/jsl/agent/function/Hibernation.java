@@ -12,13 +12,18 @@ final class Hibernation {
 	/** G1 returns memory in the background, and begins 100 ms after the heap has shrunk. */
 	private static final long UNCOMMIT_NS = 150_000_000;
 	private static final long POLL_NS = 2_000_000;
+	private static final int SLEEPS_PER_COLLECTION = 16;
+
+	private static long shrunkHeapBytes;
+	private static int sleepsSinceCollection;
 
 	private Hibernation() {
 	}
 
 	/** The caller owns @reader. A further frame shortens the work, because it may be a call. */
 	static void prepare(CallReader reader) throws IOException {
-		if (reader.isQuiet())
+		sleepsSinceCollection++;
+		if (reader.isQuiet() && isWorthCollecting())
 			shrinkHeap(reader);
 		try {
 			trimNativeHeap();
@@ -28,13 +33,24 @@ final class Hibernation {
 		}
 	}
 
+	/**
+	 * A collection moves objects, whose pages then have to be saved again. It can shrink a heap
+	 * that has not grown only if the application has released data, which is rare.
+	 */
+	private static boolean isWorthCollecting() {
+		return Runtime.getRuntime().totalMemory() > shrunkHeapBytes
+				|| sleepsSinceCollection >= SLEEPS_PER_COLLECTION;
+	}
+
 	private static void shrinkHeap(CallReader reader) throws IOException {
 		Runtime runtime = Runtime.getRuntime();
 		long bytesBefore = runtime.totalMemory();
 		long collectedNs;
 
 		runtime.gc();
-		if (runtime.totalMemory() >= bytesBefore)
+		shrunkHeapBytes = runtime.totalMemory();
+		sleepsSinceCollection = 0;
+		if (shrunkHeapBytes >= bytesBefore)
 			return;
 		collectedNs = System.nanoTime();
 		while (System.nanoTime() - collectedNs < UNCOMMIT_NS && reader.isQuiet())

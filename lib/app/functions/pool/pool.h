@@ -391,6 +391,9 @@ void jsl_pool_asleep(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instan
 void jsl_pool_awake(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
 /** The hibernation of @i now depends only on the worker, however long it takes. */
 void jsl_pool_saving(struct jsl_pool_instance *i);
+
+/** The unused part of hibernation_bytes. It shrinks only with an order to hibernate. */
+uint64_t jsl_pool_free_disk(const struct jsl_pool *p);
 /** @i can neither sleep nor freeze. It gets the STOP that the HIBERNATE has replaced. */
 void jsl_pool_cannot_hibernate(struct jsl_pool *p, struct jsl_pool_instance *i);
 

@@ -12,12 +12,19 @@
 
 #define MB (UINT64_C(1) << 20)
 
+/** W25. The images of woken instances may use the space that no sleeper needs. */
+static void resize_image_cache(const struct host *h)
+{
+	jsl_runner_set_image_cache(h->runner, jsl_pool_free_disk(h->pool));
+}
+
 void host__hibernate(const struct jsl_pool_action *a)
 {
 	struct host_instance *i = jsl_pool_arg(a->instance);
 
 	i->sleep.is_early = a->early;
 	i->sleep.only_freezes = a->image_bytes == 0;
+	resize_image_cache(i->host);
 	if (jsl_instance_hibernate(i->jvm, a->image_bytes) < 0)
 		jsl_pool_cannot_hibernate(i->host->pool, i->pooled);
 }
@@ -68,6 +75,7 @@ void host__wake(uint64_t now_us, const struct jsl_pool_action *a)
 	struct host_instance *i = jsl_pool_arg(a->instance);
 
 	i->sleep.waking_since_us = now_us;
+	resize_image_cache(i->host);
 	if (jsl_instance_wake(i->jvm) < 0)
 		jsl_pool_draining(i->host->pool, now_us, i->pooled);
 }

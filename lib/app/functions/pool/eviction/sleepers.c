@@ -55,6 +55,13 @@ uint64_t jsl_pool__disk_bytes(const struct jsl_pool *p)
 	return sum;
 }
 
+uint64_t jsl_pool_free_disk(const struct jsl_pool *p)
+{
+	uint64_t budget = p->opts.hibernation_bytes;
+
+	return budget - jsl_min(budget, jsl_pool__disk_bytes(p));
+}
+
 /* W8. This plan has given its slot away, which is right only if it hibernates. */
 static bool has_just_yielded(const struct jsl_pool_instance *i)
 {
