@@ -449,6 +449,7 @@ enum jsl_rule {
 	JSL_RULE_W25_SAVING,       /* a slow disk makes no save overdue */
 	JSL_RULE_W25_FITS,         /* an image evicts only if it will fit */
 	JSL_RULE_W25_ADAPT,        /* bursts of wakes get more free memory */
+	JSL_RULE_W25_DEFER,        /* a save that can wait follows the wake */
 	JSL_RULE_W20_SPREAD,       /* a release closes streams one by one */
 	JSL_RULE_W28_FREE,         /* a restored version evicts nothing */
 	JSL_RULE_W28_LAST,         /* it starts only on a free core */

@@ -522,6 +522,7 @@ W8_SIBLINGS|pool_overload|0|a function leaves room in the queue
 W25_SAVING|pool_sleep|0|a slow disk makes no save overdue
 W25_FITS|pool_sleep|0|an image evicts only if it will fit
 W25_ADAPT|pool_sleep|0|bursts of wakes get more free memory
+W25_DEFER|pool_sleep|0|a save that can wait follows the wake
 W20_SPREAD|pool_streams|0|a release closes streams one by one
 none|pool_restore|0|nothing
 W28_FREE|pool_restore|0|a restored version evicts nothing

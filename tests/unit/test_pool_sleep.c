@@ -525,6 +525,10 @@ START_TEST(bursts_of_wakes_get_more_free_memory_for_a_while)
 			ck_assert_uint_eq(STATS(0).waking, 3);
 		pass(5000);
 	}
+	call(1 + next++ % 20, 1);
+	ck_assert_uint_eq(STATS(0).hibernating, 0);
+	pass(WAKE_MS + 1);
+	ck_assert_uint_eq(STATS(0).hibernating, 1);
 	for (int n = 0; n < 70; n++) {
 		warm(1 + next++ % 20);
 		pass(5000);

@@ -27,6 +27,22 @@ void jsl_pool__note_late_wake(struct jsl_pool *p, uint64_t now_us)
 	p->late_wake_us = now_us;
 }
 
+/*
+ * The memory to keep free, if a wake needs @wake_bytes. A save would slow down the wakes
+ * that are in progress, so what these have taken is replaced only afterwards.
+ */
+static uint64_t headroom(const struct jsl_pool *p, uint64_t now_us, uint64_t wake_bytes)
+{
+	uint64_t bytes = jsl_min(wake_bytes * (1 + late_wakes(p, now_us)),
+				 p->opts.memory_bytes / 2);
+
+	jsl_map_foreach (it, &p->versions) {
+		if (pool_version_of(it)->in_state[POOL_WAKING] > 0 && JSL_RULE(W25_DEFER))
+			bytes = jsl_max(bytes - wake_bytes, wake_bytes);
+	}
+	return bytes;
+}
+
 /* True if the next wakes might have to wait for a hibernation. */
 static bool lacks_headroom(const struct jsl_pool *p, uint64_t now_us, uint64_t *ret_bytes)
 {
@@ -42,7 +58,7 @@ static bool lacks_headroom(const struct jsl_pool *p, uint64_t now_us, uint64_t *
 		else if (i->sleep.awake_bytes <= p->opts.memory_bytes / HEADROOM_PARTS)
 			bytes = jsl_max(bytes, i->sleep.awake_bytes);
 	}
-	bytes = jsl_min(bytes * (1 + late_wakes(p, now_us)), p->opts.memory_bytes / 2);
+	bytes = headroom(p, now_us, bytes);
 	if (bytes == 0 || used_bytes + bytes <= p->opts.memory_bytes)
 		return false;
 	*ret_bytes = bytes;
