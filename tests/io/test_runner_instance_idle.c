@@ -13,6 +13,7 @@
 
 #include "instance_fixture.h"
 #include "processes.h"
+#include "runner/instance/instance_int.h"
 #include "runner/runner_int.h"
 
 /* After /spin a thread of it uses all CPU time that it gets. */
@@ -218,19 +219,20 @@ START_TEST(w8_owners_share_the_cpu_by_their_shares)
 	opts.limits.wall_ms = 1000000;
 	if (!fixture_init_opts(&f, &opts))
 		return;
+	f.runner->host.applications.processors = 2;
 	for (size_t i = 0; i < JSL_COUNT(t); i++) {
 		instance_start(&t[i], &f, spinner);
 		send_get(&t[i], t[i].opts.owner == 3 ? "/" : "/hang", &a[i]);
 	}
 	if (!read_group(&t[0], "cgroup.procs", text, sizeof(text)))
 		fprintf(stderr, "SKIPPED: no control groups for the CPU\n");
-	/* The third owner is frozen, and the others have three quarters of a job. */
-	expect_weight(&t[0], 96);
-	expect_weight(&t[1], 96);
-	expect_weight(&t[2], 576);
+	/* The third owner is frozen, and the others have the weight of two jobs. */
+	expect_weight(&t[0], 256);
+	expect_weight(&t[1], 256);
+	expect_weight(&t[2], 1536);
 	jsl_instance_free(t[2].i);
 	t[2].i = NULL;
-	expect_weight(&t[0], 384);
+	expect_weight(&t[0], 1024);
 	fixture_deinit(&f);
 	for (size_t i = 0; i < JSL_COUNT(t); i++)
 		jsl_instance_free(t[i].i);
@@ -239,7 +241,7 @@ END_TEST
 
 START_TEST(w8_a_start_adds_weight_until_it_is_suspended)
 {
-	struct instance busy = {0}, starting = {0};
+	struct instance busy = {.opts.owner = 1}, starting = {.opts.owner = 2};
 	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
 	struct answer a;
 	struct fixture f;
@@ -255,10 +257,14 @@ START_TEST(w8_a_start_adds_weight_until_it_is_suspended)
 		       HANDLER_WITH("H() throws Exception { Thread.sleep(1000000); }",
 				    "Thread.sleep(0);"));
 	wait_until_running(&f, 2);
-	expect_weight(&starting, (768 + 2048) / 2);
-	expect_weight(&busy, (768 + 2048) / 2);
+	expect_weight(&starting, (1024 + 512) / 2);
+	expect_weight(&busy, (1024 + 512) / 2);
 	jsl_instance_suspend_start(starting.i);
-	expect_weight(&busy, 768);
+	expect_weight(&busy, 1024);
+	starting.i->cpu.tenant = 1;
+	jsl_instance_resume_start(starting.i);
+	expect_weight(&starting, 512);
+	expect_weight(&busy, 1024);
 	jsl_instance_free(starting.i);
 	instance_deinit(&busy);
 }
@@ -288,7 +294,7 @@ START_TEST(w8_idle_instances_that_are_not_frozen_share_the_cpu)
 	expect_weight(&t[0], 32);
 	expect_weight(&t[2], 192);
 	send_get(&t[2], "/hang", &a);
-	expect_weight(&t[2], 768);
+	expect_weight(&t[2], 1024);
 	expect_weight(&t[1], 128);
 	fixture_deinit(&f);
 	for (size_t i = 0; i < JSL_COUNT(t); i++)

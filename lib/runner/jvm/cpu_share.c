@@ -9,8 +9,8 @@
 
 enum {
 	JOB_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT,
-	START_THREADS = 2, /* main and the JIT compiler; each weighs as much as a job */
-	ACTIVE_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT * 3 / 4, /* of all active instances */
+	ACTIVE_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT,
+	START_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT / 2, /* its clock stops while it waits */
 	IDLE_WEIGHT = JSL_RUNNER__CGROUP_WEIGHT / 4,
 	REWEIGH_MS = 50 /* keeps the control groups out of the way of a call */
 };
@@ -27,14 +27,22 @@ static bool competes(const struct jsl_runner__cpu_share *s, bool is_idle)
 	       s->activity != JSL_CPU_FROZEN && s->vm->state == JSL_VM_ALIVE;
 }
 
-/** Count the members that divide a share with @s, including @s itself. */
-static uint32_t count_siblings(const struct jsl_runner__cpu_share *s, bool is_idle)
+static uint32_t own_weight(const struct jsl_runner__cpu_share *s)
 {
-	uint32_t n = 0;
+	if (s->activity == JSL_CPU_STARTING)
+		return START_WEIGHT;
+	return s->activity == JSL_CPU_JOB ? JOB_WEIGHT : ACTIVE_WEIGHT;
+}
+
+/** The fraction of its tenant's share that @s gets. */
+static double fraction_of(const struct jsl_runner__cpu_share *s, bool is_idle)
+{
+	double sum = 0;
 
 	jsl_list_foreach (it, &s->all->members)
-		n += competes(member(it), is_idle) && member(it)->tenant == s->tenant;
-	return n;
+		if (competes(member(it), is_idle) && member(it)->tenant == s->tenant)
+			sum += own_weight(member(it));
+	return own_weight(s) / sum;
 }
 
 static void set_weight(struct jsl_runner__cpu_share *s, uint32_t weight)
@@ -54,14 +62,14 @@ static void divide(struct jsl_runner__cpu_shares *all, bool is_idle, uint32_t we
 
 		if (!competes(s, is_idle))
 			continue;
-		s->part = (double)s->share / count_siblings(s, is_idle);
+		s->part = (double)s->share * fraction_of(s, is_idle);
 		sum += s->part;
 	}
 	jsl_list_foreach (it, &all->members) {
 		struct jsl_runner__cpu_share *s = member(it);
 
 		if (competes(s, is_idle))
-			set_weight(s, (uint32_t)(weight * s->part / sum));
+			set_weight(s, (uint32_t)(weight * s->part / sum + 0.5));
 	}
 }
 
@@ -76,15 +84,13 @@ static void reset_jobs(struct jsl_runner__cpu_shares *all)
 
 static void divide_busy(struct jsl_runner__cpu_shares *all)
 {
+	uint32_t processors = all->host->applications.processors;
 	uint32_t n[JSL_CPU_ACTIVITIES] = {0}, weight;
 
 	jsl_list_foreach (it, &all->members)
 		n[member(it)->activity] += competes(member(it), false);
-	weight = JOB_WEIGHT *
-		 (uint32_t)jsl_min((uint64_t)START_THREADS * n[JSL_CPU_STARTING],
-				   all->host->applications.processors);
-	if (n[JSL_CPU_ACTIVE] > 0)
-		weight += ACTIVE_WEIGHT;
+	weight = ACTIVE_WEIGHT * (uint32_t)jsl_min(n[JSL_CPU_ACTIVE], processors) +
+		 START_WEIGHT * (uint32_t)jsl_min(n[JSL_CPU_STARTING], processors);
 	if (weight > 0)
 		divide(all, false, weight + JOB_WEIGHT * n[JSL_CPU_JOB]);
 	else

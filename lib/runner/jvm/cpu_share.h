@@ -5,7 +5,7 @@
 /*
  * Divides the CPU among instances and jobs, if there are control groups (W8). Jobs,
  * starts and active instances pool their weights. Tenants divide the sum by their shares,
- * and the JVMs of one tenant get equal parts. Weights achieve this without a tree of
+ * and the JVMs of one tenant by their own weights. Weights achieve this without a tree of
  * groups, which a JVM that was started in advance could not enter with its memory. Idle
  * instances that are not frozen can still compute, so they divide a smaller weight in the
  * same way.

@@ -35,7 +35,7 @@ def weights() -> list[int]:
 
 class Shares(unittest.TestCase):
     def test_jobs_and_instances_divide_their_weights(self) -> None:
-        large, small = api.with_new_key("large", share=9), api.with_new_key("small", share=2)
+        large, small = api.with_new_key("large", share=10), api.with_new_key("small", share=2)
         large.ok("PUT", "/functions/busy", {"source": HANDLER})
         self.addCleanup(large.connect().begin("GET", "/fn/busy").close)
         if not weights():
@@ -43,7 +43,7 @@ class Shares(unittest.TestCase):
         small.ok("PUT", "/functions/idle", {"source": PROGRAM})
         small.ok("POST", "/jobs", {"source": PROGRAM})
         self.addCleanup(small.connect().begin("POST", "/fn/idle").close)
-        wait_for("the weights", lambda: 225 in weights() and weights().count(25) == 2)
+        wait_for("the weights", lambda: 250 in weights() and weights().count(25) == 2)
 
 
 with cluster:
