@@ -38,13 +38,13 @@ static int find_files(struct jsl_runner *r, const struct jsl_runner_opts *opts,
 	return err != 0 ? err : jsl_runner__tempdirs_set(&r->dirs, opts->unpack_dir);
 }
 
-/** True if no job waits or runs and no JVM is starting. */
+/** True if no job waits or runs, no instance is busy and no JVM is starting. */
 static bool is_idle(void *arg)
 {
 	const struct jsl_runner *r = arg;
 
 	return jsl_list_empty(&r->jobs.active) && jsl_list_empty(&r->jobs.waiting) &&
-	       jsl_runner__pool_is_settled(&r->pool);
+	       !jsl_runner__cpu_shares_have_busy_instance(&r->jobs.shares) && jsl_runner__pool_is_settled(&r->pool);
 }
 
 /** The part of the set-up that can fail. */

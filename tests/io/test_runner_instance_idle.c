@@ -302,11 +302,29 @@ START_TEST(w8_idle_instances_that_are_not_frozen_share_the_cpu)
 }
 END_TEST
 
+START_TEST(a_call_postpones_the_class_archive)
+{
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+	struct instance t = {0};
+	struct answer a;
+	struct fixture f;
+
+	if (!fixture_init_opts(&f, &opts))
+		return;
+	instance_start(&t, &f, spinner);
+	while (!f.runner->archives.is_idle(f.runner))
+		pass_time(&f);
+	send_get(&t, "/hang", &a);
+	ck_assert(!f.runner->archives.is_idle(f.runner));
+	instance_deinit(&t);
+}
+END_TEST
+
 SUITE_MAIN("runner instance idle", w7_an_idle_instance_is_frozen,
 	   w7_an_idle_instance_is_frozen_in_a_control_group,
 	   w7_an_idle_instance_is_frozen_without_a_sandbox,
 	   w7_child_processes_freeze_and_end_with_their_instance,
 	   w5_a_call_that_a_killed_jvm_never_read_is_given_back,
-	   w8_a_start_adds_weight_until_it_is_suspended,
+	   w8_a_start_adds_weight_until_it_is_suspended, a_call_postpones_the_class_archive,
 	   w8_owners_share_the_cpu_by_their_shares,
 	   w8_idle_instances_that_are_not_frozen_share_the_cpu)

@@ -127,6 +127,14 @@ void jsl_runner__cpu_shares_deinit(struct jsl_runner__cpu_shares *all)
 	event_del(&all->reweigh);
 }
 
+bool jsl_runner__cpu_shares_have_busy_instance(const struct jsl_runner__cpu_shares *all)
+{
+	jsl_list_foreach (it, &all->members)
+		if (competes(member(it), false) && member(it)->activity != JSL_CPU_JOB)
+			return true;
+	return false;
+}
+
 void jsl_runner__cpu_share_join(struct jsl_runner__cpu_share *s,
 				struct jsl_runner__cpu_shares *all,
 				struct jsl_runner__vm *vm, uint64_t tenant,

@@ -45,6 +45,9 @@ void jsl_runner__cpu_shares_init(struct jsl_runner__cpu_shares *all,
 /** All members must have left. */
 void jsl_runner__cpu_shares_deinit(struct jsl_runner__cpu_shares *all);
 
+/** True if an instance is starting, or has had a call in the last second. */
+bool jsl_runner__cpu_shares_have_busy_instance(const struct jsl_runner__cpu_shares *all);
+
 /** Add @vm as a member. Set its activity next. */
 void jsl_runner__cpu_share_join(struct jsl_runner__cpu_share *s,
 				struct jsl_runner__cpu_shares *all,
