@@ -50,7 +50,9 @@ def main() -> None:
                         chromium, site.url(), str(upload), checksum],
                        check=True, timeout=COMMAND_TIMEOUT_S)
         lines = owner.expect(200, "GET", "/functions/notes/logs?limit=1000")["lines"]
-        events = [line for line in lines if line["kind"] not in ("stdout", "stderr")]
+        # The browser can leave a page while one of its requests is still running.
+        events = [line for line in lines if line["kind"] not in ("stdout", "stderr")
+                  and not line["text"].startswith("clients have disconnected")]
         same(f"the events {events}", ["start"], [event["kind"] for event in events])
 
 
