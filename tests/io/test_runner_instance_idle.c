@@ -325,6 +325,6 @@ SUITE_MAIN("runner instance idle", w7_an_idle_instance_is_frozen,
 	   w7_an_idle_instance_is_frozen_without_a_sandbox,
 	   w7_child_processes_freeze_and_end_with_their_instance,
 	   w5_a_call_that_a_killed_jvm_never_read_is_given_back,
-	   w8_a_start_adds_weight_until_it_is_suspended, a_call_postpones_the_class_archive,
-	   w8_owners_share_the_cpu_by_their_shares,
+	   w8_a_start_adds_weight_until_it_is_suspended,
+	   a_call_postpones_the_class_archive, w8_owners_share_the_cpu_by_their_shares,
 	   w8_idle_instances_that_are_not_frozen_share_the_cpu)
