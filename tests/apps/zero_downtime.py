@@ -32,7 +32,8 @@ from server_rows import PASSWORD, query
 RATE, POST_EVERY, STEP_MAX_S, MARGIN_REQUESTS = 50, 5, 900, 150
 WARM_UP_REQUESTS = 2000
 # The three peers share this machine, so a start competes with up to three other JVMs.
-HANDOVER_MS = WAIT_S * 1000
+# It may then take three times start_ms.
+HANDOVER_MS = 200_000
 SESSIONS = """<dependencies><dependency><groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-session-jdbc</artifactId></dependency>"""
 FORM = "application/x-www-form-urlencoded"
@@ -212,7 +213,9 @@ def change_the_function(service: Service, traffic: Traffic) -> None:
 
 def restart_the_peers(cluster: Cluster) -> None:
     for peer in cluster.peers:
-        peer.stop()
+        peer.process.terminate()
+        peer.process.wait(HANDOVER_MS / 1000 + WAIT_S)
+        peer.wait_for_exit()
         peer.start()
         wait_for(f"{peer.name} to be ready",
                  lambda: peer.client.try_send("GET", "/readyz").status == 200)
