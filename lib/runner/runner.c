@@ -44,7 +44,8 @@ static bool is_idle(void *arg)
 	const struct jsl_runner *r = arg;
 
 	return jsl_list_empty(&r->jobs.active) && jsl_list_empty(&r->jobs.waiting) &&
-	       !jsl_runner__cpu_shares_have_busy_instance(&r->jobs.shares) && jsl_runner__pool_is_settled(&r->pool);
+	       !jsl_runner__cpu_shares_have_busy_instance(&r->jobs.shares) &&
+	       jsl_runner__pool_is_settled(&r->pool);
 }
 
 /** The part of the set-up that can fail. */

@@ -16,8 +16,8 @@
 #include "runner/cds/builder.h"
 
 /* A JVM that starts without an archive causes a look after archive_after_ms; this is its
- * default. While jobs or calls run, the look is repeated every AGAIN_MS. After BUSY_TIMES times
- * archive_after_ms the archive is built even so. */
+ * default. While jobs or calls run, the look is repeated every AGAIN_MS. After BUSY_TIMES
+ * times archive_after_ms the archive is built even so. */
 #define JSL_RUNNER__ARCHIVE_AFTER_MS   60000
 #define JSL_RUNNER__ARCHIVE_AGAIN_MS   5000
 #define JSL_RUNNER__ARCHIVE_BUSY_TIMES 10

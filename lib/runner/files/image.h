@@ -81,8 +81,7 @@ void jsl_runner__image_free(struct jsl_runner__image **image);
 /** Like jsl_runner__image_free(), but does nothing if *@image is in the cache. */
 void jsl_runner__image_release(struct jsl_runner__image **image);
 
-/** Set the size of the cache, which is 0 at first, and delete the files that exceed it.
- */
+/** Set the size of the cache, which is 0 at first. Files beyond it are deleted. */
 void jsl_runner__images_limit_cache(struct jsl_runner__images *images, uint64_t bytes);
 
 /**

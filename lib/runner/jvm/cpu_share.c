@@ -69,12 +69,11 @@ static void divide(struct jsl_runner__cpu_shares *all, bool is_idle, uint32_t we
 		struct jsl_runner__cpu_share *s = member(it);
 
 		if (competes(s, is_idle))
-			set_weight(s, (uint32_t)(weight * s->part / sum + 0.5));
+			set_weight(s, (uint32_t)(weight * s->part / sum));
 	}
 }
 
-/** Without a busy instance, jobs are equal, because the leader has shared out the slots.
- */
+/** Without a busy instance, jobs are equal, because the leader shares out slots. */
 static void reset_jobs(struct jsl_runner__cpu_shares *all)
 {
 	jsl_list_foreach (it, &all->members)

@@ -74,8 +74,7 @@ void *pager_allocate(size_t size);
 
 /* scan.c */
 
-/** Adjacent pages of one mapping. If they are @anonymous, a drop fills them with zeros.
- */
+/** Adjacent pages of a mapping. A drop fills @anonymous pages with zeros. */
 struct pager_run {
 	uint64_t address;
 	size_t n_pages;
