@@ -352,8 +352,8 @@ JSL_API void jsl_instance_stop(struct jsl_instance *i);
 JSL_API void jsl_instance_kill(struct jsl_instance *i);
 
 /**
- * Lets an idle instance hibernate, and then calls on_asleep. The JVM collects garbage and
- * is stopped, its outbound connections are reset, and its memory moves into an image.
+ * Lets an idle instance hibernate, and then calls on_asleep. The JVM may collect garbage
+ * and is stopped, its outbound connections are reset, and its memory moves into an image.
  * Timers and health checks pause. If the image cannot be written, the instance stays
  * frozen, and calling this again makes another attempt.
  *
