@@ -31,7 +31,8 @@ from services import SPRING_HEAP_MB, SPRING_PATH, spring_jar, upload
 
 CORES = len(os.sched_getaffinity(0))
 APPLICATIONS, FIRST_PORT = 20, 29601
-CAPACITY_S, OVERLOAD_S, TIMEOUT_S, WARM_UP_S = 10, 40, 3, 15
+CAPACITY_S, OVERLOAD_S, TIMEOUT_S = 10, 40, 3
+WARM_UP_S = 45  # for each of two clusters; 0.4 builds its class archive after a minute
 CONCURRENCY, CAPACITY_ROUNDS = 4, 3
 WORKLOADS = {
     "200 ms of waiting": "java.util.concurrent.locks.LockSupport.parkNanos(200_000_000);",
@@ -40,7 +41,7 @@ WORKLOADS = {
         while (clock.getCurrentThreadCpuTime() < end) { }"""}
 
 
-def plain_starts_ms() -> float:
+def plain_starts_ms(count: int) -> float:
     processes = lab.Lab()
 
     def start(port: int) -> None:
@@ -50,13 +51,12 @@ def plain_starts_ms() -> float:
         wait_for("Spring Boot", lambda: client.try_send("GET", SPRING_PATH).status == 200)
 
     with ThreadPoolExecutor(CORES) as threads:
-        ms = timed_ms(
-            lambda: list(threads.map(start, range(FIRST_PORT, FIRST_PORT + APPLICATIONS))))
+        ms = timed_ms(lambda: list(threads.map(start, range(FIRST_PORT, FIRST_PORT + count))))
     processes.stop()
     return ms
 
 
-def restart_ms() -> float:
+def restart(_args: argparse.Namespace) -> None:
     cluster = Cluster(1, "functions { memory-mb = 8192 }")
     names = [f"notes{number}" for number in range(APPLICATIONS)]
     function = {"archive": upload(cluster, spring_jar()), "server": True,
@@ -75,15 +75,14 @@ def restart_ms() -> float:
     time.sleep(1)  # for the peer to remember the last one
     for node in cluster.nodes:
         node.kill()
-    ms = timed_ms(start)
+    # The speed of a shared machine drifts within minutes, so the reference surrounds the restart.
+    before_ms = plain_starts_ms(APPLICATIONS // 2)
+    jsl_ms = timed_ms(start)
     cluster.close()
-    return ms
-
-
-def restart(_args: argparse.Namespace) -> None:
-    plain_ms, jsl_ms = plain_starts_ms(), restart_ms()
+    plain_ms = before_ms + plain_starts_ms(APPLICATIONS // 2)
     lab.row("", "java -jar", "jsl")
     lab.row(f"seconds for {APPLICATIONS} starts", f"{plain_ms / 1000:.0f}", f"{jsl_ms / 1000:.0f}")
+    lab.row("of these, before the restart", f"{before_ms / 1000:.0f}")
     verdict("restart / java -jar", jsl_ms / plain_ms, 1.3, 1.05, most=True)
 
 
