@@ -189,6 +189,9 @@ bool box_watchers_serve(struct box_watchers *w, const struct box_call *call,
 /** The runner has responded to JSL_BOX_WANTS_WATCHER. */
 void box_watchers_resume(struct box_watchers *w, bool granted);
 
+/** Without a CPU weight of its own, the box would also lose to all other processes. */
+void box_favor_c1(const struct box_opts *o);
+
 /** One measurement of the CPU time of a box. */
 struct box_look {
 	uint64_t now_us;

@@ -17,6 +17,7 @@
 
 #include "base/util.h"
 #include "runner/instance/instance_int.h"
+#include "runner/jvm/vm_serve.h"
 
 enum {
 	IDLE_AFTER_US = 1000000,
@@ -87,6 +88,7 @@ void jsl_runner__life_started(struct jsl_instance *i, uint64_t now)
 
 	if (i->state != STARTING)
 		return;
+	jsl_runner__vm_favor_c1(i->vm);
 	if (jsl_runner__facts_ignores_probe(facts))
 		jsl_runner__diagnose_ignored_probe(i->job, i->warning);
 	jsl_runner__diagnose_streams(i->job, i->streams.opts.max_streams);

@@ -526,6 +526,15 @@ int jsl_runner__cgroup_set_pids(const struct jsl_runner__cgroup *c,
 	return 0;
 }
 
+bool jsl_runner__cgroup_has_weight(const struct jsl_runner__cgroup *c,
+				   const struct jsl_runner__cgroups *g)
+{
+	for (size_t i = 0; i < g->n_parents; i++)
+		if (g->parents[i].cpu)
+			return c->number != 0;
+	return false;
+}
+
 void jsl_runner__cgroup_set_weight(const struct jsl_runner__cgroup *c,
 				   const struct jsl_runner__cgroups *g, uint32_t weight)
 {

@@ -96,6 +96,10 @@ int jsl_runner__cgroup_init(struct jsl_runner__cgroup *c, struct jsl_runner__cgr
 int jsl_runner__cgroup_set_pids(const struct jsl_runner__cgroup *c,
 				const struct jsl_runner__cgroups *g, uint64_t pids);
 
+/** True if @c exists and has a weight for the CPU. */
+bool jsl_runner__cgroup_has_weight(const struct jsl_runner__cgroup *c,
+				   const struct jsl_runner__cgroups *g);
+
 /** Set the weight for the CPU, if groups have one. */
 void jsl_runner__cgroup_set_weight(const struct jsl_runner__cgroup *c,
 				   const struct jsl_runner__cgroups *g, uint32_t weight);

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: long-functions
-"""The shares of API keys become the CPU weights of their jobs and instances (W8)."""
+"""The CPU weights of jobs and instances (W8), and the priorities of a server's threads."""
 
+import glob
 import unittest
 from pathlib import Path
 
@@ -11,6 +12,12 @@ from fixture import Cluster, read_proc, wait_for, with_descendants
 HANDLER = """import com.sun.net.httpserver.*;
 public class H implements HttpHandler {
     public void handle(HttpExchange x) { for (;;) java.util.concurrent.locks.LockSupport.park(); }
+}"""
+SERVER = """public class S {
+    public static void main(String[] args) throws Exception {
+        var address = new java.net.InetSocketAddress(8080);
+        com.sun.net.httpserver.HttpServer.create(address, 0).start();
+    }
 }"""
 PROGRAM = """public class P {
     public static void main(String[] args) throws Exception { Thread.sleep(1000000); }
@@ -33,6 +40,16 @@ def weights() -> list[int]:
     return list(found.values())
 
 
+def nice_values() -> set[tuple[str, int]]:
+    """The names of the threads in the peer's only server, each with its nice value."""
+    for pid in with_descendants([cluster.peers[0].process.pid]):
+        stats = [read_proc(f"{task}/stat") for task in glob.glob(f"/proc/{pid}/task/*")]
+        if any("(HTTP-Dispatcher)" in stat for stat in stats):
+            parts = [stat.partition("(")[2].rpartition(")") for stat in stats if stat]
+            return {(name, int(fields.split()[16])) for name, _, fields in parts}
+    return set()
+
+
 class Shares(unittest.TestCase):
     def test_jobs_and_instances_divide_their_weights(self) -> None:
         large, small = api.with_new_key("large", share=10), api.with_new_key("small", share=2)
@@ -44,6 +61,13 @@ class Shares(unittest.TestCase):
         small.ok("POST", "/jobs", {"source": PROGRAM})
         self.addCleanup(small.connect().begin("POST", "/fn/idle").close)
         wait_for("the weights", lambda: 250 in weights() and weights().count(25) == 2)
+
+    def test_only_c1_keeps_its_priority_in_a_ready_server(self) -> None:
+        api.ok("PUT", "/functions/site", {"source": SERVER, "server": True})
+        if not weights():
+            self.skipTest("no control groups for the CPU")
+        expected = {("C1 CompilerThre", 5), ("C2 CompilerThre", 15), ("HTTP-Dispatcher", 15)}
+        wait_for("the priorities", nice_values, expected.issubset)
 
 
 with cluster:
