@@ -36,8 +36,10 @@ static const char handler[] = HANDLER_WITH(
 	AT("/fill", "Files.write(Files.createTempFile(\"f\", \"\"), new byte[9 << 20]);")
 	AT("/hoard", "kept.add(new byte[15000000]);")
 	AT("/oversized", "kept.add(new byte[1 << 30]);")
-	AT("/classes", "for (;;) kept.add(java.lang.reflect.Proxy.getProxyClass("
-		       "  new ClassLoader() {}, java.sql.ResultSet.class));")
+	AT("/classes",
+	   "byte[] code = H.class.getResourceAsStream(\"H.class\").readAllBytes();"
+	   "for (;;) kept.add(new ClassLoader() {"
+	   "  { defineClass(null, code, 0, code.length); } });")
 	"} catch (IOException | OutOfMemoryError e) { answer = \"caught\"; }");
 /* clang-format on */
 
