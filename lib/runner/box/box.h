@@ -189,7 +189,10 @@ bool box_watchers_serve(struct box_watchers *w, const struct box_call *call,
 /** The runner has responded to JSL_BOX_WANTS_WATCHER. */
 void box_watchers_resume(struct box_watchers *w, bool granted);
 
-/** Without a CPU weight of its own, the box would also lose to all other processes. */
+/**
+ * Lower the priority of all threads except those of C1. The box needs a CPU weight of its
+ * own, or else it would also lose CPU time to other processes.
+ */
 void box_favor_c1(const struct box_opts *o);
 
 /** One measurement of the CPU time of a box. */
