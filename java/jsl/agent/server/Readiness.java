@@ -19,8 +19,8 @@ import jsl.agent.protocol.FrameWriter;
  * progress to explain a failed start.
  */
 public final class Readiness {
-	private static final byte[][] LOOPBACKS =
-		{{127, 0, 0, 1}, {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}};
+	private static final byte[] IPV4 = {127, 0, 0, 1};
+	private static final byte[] IPV6 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 	private static final long POLL_NS = 5_000_000;
 	/** Polling takes CPU time from a long start, so the pause grows to this part of it. */
 	private static final int POLL_FRACTION = 100;
@@ -177,16 +177,19 @@ public final class Readiness {
 		}
 	}
 
-	/** The loopback address at which @wanted is open, or null. */
+	/**
+	 * The loopback address at which @wanted is open, or null. A server on both addresses must
+	 * always see IPv4 clients, even if it has opened its port between the first two attempts.
+	 */
 	private static InetSocketAddress find(int wanted) throws IOException {
-		for (byte[] loopback : LOOPBACKS) {
-			InetSocketAddress address =
-				new InetSocketAddress(InetAddress.getByAddress(loopback), wanted);
+		InetSocketAddress ipv4 = new InetSocketAddress(InetAddress.getByAddress(IPV4), wanted);
+		InetSocketAddress ipv6 = new InetSocketAddress(InetAddress.getByAddress(IPV6), wanted);
 
-			if (accepts(address))
-				return address;
-		}
-		return null;
+		if (accepts(ipv4))
+			return ipv4;
+		if (!accepts(ipv6))
+			return null;
+		return accepts(ipv4) ? ipv4 : ipv6;
 	}
 
 	private long pollNs() {
