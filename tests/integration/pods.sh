@@ -128,6 +128,7 @@ if probe 1 /nothing; then fail "the probe of a path that does not exist succeeds
 publish
 all_ready "at the first start"
 wait_for "the gateway to be ready" probe 1000 /readyz
+wait_for "the readiness probe of the manifests" probe 1000 "/readyz?for=traffic"
 store first
 gateway=$(node_of "${pids[pod-1000]}")
 
