@@ -99,10 +99,7 @@ class Traffic:
             self.faults.append(f"{response!r:.300}, {response.headers['Server-Timing']}")
 
     def warm_up(self) -> None:
-        """A new JVM can fall behind the rate. jsl would then add instances on the other peers,
-        which makes it worse here, because they have the same cores.
-
-        On a slow or busy machine, the rate falls to what this single client has reached."""
+        """On a slow or busy machine, the rate falls to what this single client has reached."""
         began = time.monotonic()
         for number in range(WARM_UP_REQUESTS):
             self._request(number, time.monotonic())
@@ -249,7 +246,10 @@ def kill_the_worker(service: Service) -> None:
 
 
 def run(service: Service) -> None:
-    service.client("deploy", "notes", service.jar, "--server", "--min-instances", "1",
+    # A new JVM falls behind the rate for a while. Instances on the other peers would make that
+    # worse, because all peers have the same cores here.
+    service.client("deploy", "notes", service.jar, "--server",
+                   "--min-instances", "1", "--max-instances", "1",
                    "--health-path", "/actuator/health", "--network", "localhost:5432",
                    *(f"--env={name}={value}" for name, value in ENVIRONMENT.items()))
     service.client("alias", "notes", "prod", "1")
