@@ -169,6 +169,7 @@ void instance_begin_spec(struct instance *t, struct fixture *f,
 	opts.on_detach = t->opts.on_detach;
 	opts.max_streams = t->opts.max_streams;
 	opts.hibernate = t->opts.hibernate;
+	opts.is_candidate = t->opts.is_candidate;
 	opts.on_asleep = on_asleep;
 	opts.on_awake = on_awake;
 	opts.on_log = on_log;
