@@ -174,7 +174,8 @@ START_TEST(w6_a_full_disk_or_memory_degrades_it_although_the_error_is_caught)
 	start(&t, (struct jsl_spec){.limits.memory_mb = 64});
 	while (strcmp(get(&t, "/hoard").body, "caught") != 0)
 		continue;
-	expect_degraded(&t, JSL_RUNNER__EXHAUSTED);
+	/* Without calls, a slow agent would be frozen before its report (W7). */
+	call_until_degraded(&t, "/", JSL_RUNNER__EXHAUSTED);
 	start(&t, (struct jsl_spec){0});
 	expect_body(&t, "/", "fine");
 	call_until_degraded(&t, "/classes", JSL_RUNNER__EXHAUSTED);
