@@ -18,6 +18,9 @@ import jsl.agent.protocol.FrameWriter;
  * serves as an alarm that costs a call nothing.
  */
 final class MemoryWatch implements Runnable {
+	/** A single small class may fit into a gap that is useless for the function's classes. */
+	private static final int PROBE_CLASSES = 32;
+
 	private final FrameWriter out;
 	private final ReferenceQueue<Object> cleared = new ReferenceQueue<>();
 	/** Setting the alarm loads many classes, so it waits for the first garbage collection. */
@@ -37,8 +40,10 @@ final class MemoryWatch implements Runnable {
 			report();
 		} catch (OutOfMemoryError e) {
 			report();
-		} catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
-			/* only uncaught errors are noticed */
+		} catch (ReflectiveOperationException | RuntimeException | LinkageError | InternalError e) {
+			/* Setting the alarm defines classes too, and reflection wraps their errors. */
+			if (e.getCause() instanceof OutOfMemoryError)
+				report();
 		}
 	}
 
@@ -76,15 +81,18 @@ final class MemoryWatch implements Runnable {
 
 	/**
 	 * A cache of soft references or one oversized array also sets off the alarm, but leaves the
-	 * memory usable. Defining a class throws an OutOfMemoryError if the metaspace is still full.
+	 * memory usable. Defining classes throws an OutOfMemoryError if the metaspace is still full.
 	 */
-	@SuppressWarnings("deprecation") /* the class needs no instance */
+	@SuppressWarnings("deprecation") /* the classes need no instance */
 	private static boolean hasRecovered() {
 		Runtime runtime = Runtime.getRuntime();
+		Class<?>[] probes = new Class<?>[PROBE_CLASSES];
 
 		if (runtime.totalMemory() - runtime.freeMemory() > runtime.maxMemory() / 2)
 			return false;
-		Proxy.getProxyClass(new URLClassLoader(new URL[0]), Runnable.class);
+		for (int i = 0; i < probes.length; i++)
+			probes[i] = Proxy.getProxyClass(new URLClassLoader(new URL[0]), Runnable.class);
+		Reference.reachabilityFence(probes);
 		return true;
 	}
 
