@@ -17,4 +17,5 @@ jslinclude_HEADERS = \
 	%D%/jsl/stream.h \
 	%D%/jsl/runner.h \
 	%D%/jsl/service.h \
+	%D%/jsl/volume.h \
 	%D%/jsl/voters.h

@@ -251,7 +251,38 @@ struct jsl_instance_opts {
 	 * port fails early, unless start_ms is above its default.
 	 */
 	uint64_t is_candidate;
+	/**
+	 * Where the instance sees a persistent directory (copied), or NULL. The path is
+	 * absolute, or relative to the working directory; see jsl_volume_check_path().
+	 */
+	const char *volume_path;
+	/**
+	 * The code of an instance with a volume_path is compiled and unpacked. Its JVM
+	 * starts only after jsl_instance_mount(), and start_ms does not count until then.
+	 * Not NULL if volume_path is set.
+	 */
+	void (*on_needs_volume)(void *arg);
 };
+
+/** A directory for jsl_instance_mount(). Start from JSL_INSTANCE_VOLUME_INIT. */
+struct jsl_instance_volume {
+	size_t size; /**< Set by JSL_INSTANCE_VOLUME_INIT. */
+	/** The absolute path of a directory from jsl_volume_make_dir() (copied). */
+	const char *dir;
+	/**
+	 * The instance is terminated if it keeps writing to the directory while its file
+	 * system has less free space than this, in bytes.
+	 */
+	uint64_t reserve_bytes;
+	/**
+	 * A descriptor (borrowed for the call), or -1. The sandbox keeps a duplicate until
+	 * its processes are gone, so a flock(2) on it lasts as long as they can write.
+	 */
+	int64_t lock_fd;
+};
+
+/** Defaults. Set dir as well. */
+#define JSL_INSTANCE_VOLUME_INIT JSL_OPTS(jsl_instance_volume, JSL_SET(lock_fd, -1))
 
 /** Default options. Set spec and the callbacks as well. */
 #define JSL_INSTANCE_OPTS_INIT                                                   \
@@ -281,6 +312,57 @@ JSL_API int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,
  * @param i the instance (taken), or NULL
  */
 JSL_API void jsl_instance_free(struct jsl_instance *i);
+
+/**
+ * Gives an instance its volume after on_needs_volume, and starts its JVM.
+ *
+ * @param i      the instance
+ * @param volume borrowed for the call
+ * @return 0; -EINVAL: the instance is not waiting for a volume, or dir is not absolute;
+ * -ESHUTDOWN: it has been stopped; -ENOMEM; an error of dup(2)
+ */
+JSL_API int jsl_instance_mount(struct jsl_instance *i,
+			       const struct jsl_instance_volume *volume);
+
+/**
+ * Stops all processes of an instance until jsl_instance_unpause(), so that its files do
+ * not change. This works in any state, and does not wake a sleeping instance. Calls,
+ * wakes, hibernations and a stop are accepted meanwhile, and proceed afterwards. The
+ * pause counts against none of the instance's timeouts. jsl_instance_kill() still works.
+ *
+ * @param i    the instance
+ * @param done called once when no process is running or inside a write, unless
+ *             jsl_instance_unpause() or on_end comes first
+ * @param arg  passed to done
+ * @return 0; -EALREADY: a pause has been requested; -ESHUTDOWN: the instance has ended
+ */
+JSL_API int jsl_instance_pause(struct jsl_instance *i, void (*done)(void *arg),
+			       void *arg);
+
+/**
+ * Ends or cancels a pause. In any other state this does nothing.
+ *
+ * @param i the instance
+ */
+JSL_API void jsl_instance_unpause(struct jsl_instance *i);
+
+/**
+ * Returns the size of the files on the volume that are deleted, but that the instance
+ * still has open or mapped. This makes no system call. The number is a few seconds old.
+ *
+ * @param i the instance
+ * @return bytes
+ */
+JSL_API uint64_t jsl_instance_unlinked_bytes(const struct jsl_instance *i);
+
+/**
+ * Tells whether an instance has synced a file in its temporary directories, as an embedded
+ * database does. Such data is lost with the instance. This also works after the end.
+ *
+ * @param i the instance
+ * @return always false for an instance with a volume
+ */
+JSL_API bool jsl_instance_has_synced(const struct jsl_instance *i);
 
 /**
  * Suspends a starting instance: its processes are stopped, and start_ms does not count.

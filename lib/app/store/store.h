@@ -78,6 +78,8 @@ void jsl_store_output_changed(struct jsl_store *s, struct jsl_queue_id run);
 void jsl_store_set_unfit(struct jsl_store *s, const char *why);
 /** At a worker: reports the problems of its instances (taken) to each leader (W18). */
 void jsl_store_set_problems(struct jsl_store *s, Store__FunctionProblems *problems);
+/** At a worker: reports its volumes (taken) to each leader, if they have changed (V1). */
+void jsl_store_set_disk(struct jsl_store *s, Store__DiskReport *report);
 
 struct jsl_store_stats jsl_store_stats(const struct jsl_store *s);
 

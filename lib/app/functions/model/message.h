@@ -28,6 +28,7 @@ enum jsl_message_kind {
 	JSL_MESSAGE_PROBE,   /* the reply is an answer without a result */
 	JSL_MESSAGE_NOTE,    /* protobuf follows, and the reply is empty */
 	JSL_MESSAGE_SERVICE, /* to a gateway: a ServiceRequest of functions.proto */
+	JSL_MESSAGE_VOLUME,  /* a VolumeRequest follows, and the reply is a VolumeReply */
 };
 
 /** The fields of a call that the router sets each time that it sends the call. */
@@ -115,6 +116,8 @@ struct jsl_message_answer {
 	uint64_t queue_us;   /* the wait for a place, without start_us and wake_us */
 	uint64_t start_us;   /* the wait for the start of the instance */
 	uint64_t wake_us;    /* the wait for the instance to wake */
+	/* V4: the version that took the call in place of the called one; otherwise 0. */
+	uint64_t version;
 	/*
 	 * Its run_us is set for every call that ran. A message or detail of NULL arrives
 	 * as "", and `started` does not travel. The gateway checks the code and the text

@@ -29,6 +29,8 @@ struct jsl_version_settings {
 	const char *jdk;    /* borrowed; NULL or "": the default */
 	uint64_t needs;	    /* features */
 	uint64_t placement; /* orders the workers (W2), and never changes either */
+	uint64_t volume;    /* the id of its volume, or 0 */
+	uint64_t worker;    /* with a volume: the only worker that may run it (V2) */
 
 	/* concurrency (at least 1), min_instances, max_instances, idle_ms and so on. */
 #define MEMBER(type, name) type name;

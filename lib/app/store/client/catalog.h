@@ -57,6 +57,12 @@ bool jsl_catalog_is_complete(const struct jsl_catalog *c, uint64_t now_us);
 /** The edition of the state whose endpoints it has; 0: unknown. */
 uint64_t jsl_catalog_edition(const struct jsl_catalog *c);
 
+/**
+ * At a worker: the volumes of its disk, as of the same state as the endpoints. NULL until
+ * a leader has sent them. on_complete() follows each change.
+ */
+const Store__DiskVolumes *jsl_catalog_volumes(const struct jsl_catalog *c);
+
 /* ---- changes and code ---- */
 
 /** The functions may be NULL. They may read the catalog and send to the leader. */

@@ -23,6 +23,8 @@ static const char *const code_names[JSL_FUNCTION_PROBLEM_CODES] = {
 	[JSL_FUNCTION_PROBLEM(CRASHING)] = "function_crashing",
 	[JSL_FUNCTION_PROBLEM(OUT_OF_MEMORY)] = "function_out_of_memory",
 	[JSL_FUNCTION_PROBLEM(EVICTED)] = "function_evicted",
+	[JSL_FUNCTION_PROBLEM(VOLUME_FULL)] = "volume_full",
+	[JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE)] = "volume_unavailable",
 };
 
 const char *jsl_function_problem_str(Store__FunctionProblem__Code code)

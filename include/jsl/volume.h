@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_VOLUME_H
+#define JSL_VOLUME_H
+
+/**
+ * @file
+ * Work on the directories that instances mount with jsl_instance_mount(). Submitted code
+ * controls their contents, so each *task* runs in a sandbox that sees only the task's own
+ * directories. A task follows no link, and fails instead of leaving a file out.
+ *
+ * A mirror task makes a consistent copy of a directory that is in use:
+ *
+ *	new -> on_step(BARRIER) -> continue -> on_step(QUIET) -> continue ->
+ *	on_step(COPIED) -> on_end
+ *
+ * A task belongs to the thread of its runner. Callbacks come from the loop, never from
+ * inside a call, and may call any function of the runner and its tasks.
+ */
+
+#include <stdbool.h>
+
+#include <jsl/api.h>
+#include <jsl/runner.h>
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+#define JSL_VOLUME_PATH_MAX 255 /**< Most bytes of jsl_instance_opts.volume_path. */
+
+struct jsl_stream;
+
+/** What a task does with its directory. */
+enum jsl_volume_task_kind {
+	JSL_VOLUME_MEASURE = 1, /**< Counts its files and bytes. */
+	/** Makes the directory mirror equal to it, and syncs that. */
+	JSL_VOLUME_MIRROR,
+	/** Writes it as a tar archive; see jsl_volume_task_stream(). */
+	JSL_VOLUME_EXPORT,
+	/** Fills it from a tar archive, which may be compressed, and syncs it. */
+	JSL_VOLUME_IMPORT,
+	JSL_VOLUME_CLEAR /**< Removes all that it contains. */
+};
+
+/** The compression of an exported archive. */
+enum jsl_volume_compression {
+	JSL_VOLUME_PLAIN, /**< None. */
+	JSL_VOLUME_GZIP,  /**< gzip. */
+	JSL_VOLUME_ZSTD	  /**< Zstandard. */
+};
+
+/** The steps of a mirror task. */
+enum jsl_volume_step {
+	/**
+	 * Writes that are in progress must end. Pause and unpause the writer, and call
+	 * jsl_volume_task_continue().
+	 */
+	JSL_VOLUME_BARRIER = 1,
+	/**
+	 * Most data is copied and synced. Pause or stop the writer, and call
+	 * jsl_volume_task_continue().
+	 */
+	JSL_VOLUME_QUIET,
+	/** The writer may continue. The copy is durable only at on_end. */
+	JSL_VOLUME_COPIED
+};
+
+/** The outcome of a task. Later versions may add fields at the end. */
+struct jsl_volume_result {
+	/**
+	 * 0; -EBADMSG: the archive is truncated, malformed or unsafe; -EDQUOT: it exceeds
+	 * max_bytes; -ENOSPC: the disk is full, or has reached reserve_bytes; -ECANCELED:
+	 * the task or its stream was cancelled; or another error.
+	 */
+	int err;
+	const char *message; /**< The cause in one line of UTF-8 (borrowed), or "". */
+	/**
+	 * The size of the directory, in bytes. Each file counts once, with the larger of
+	 * its length and its disk space, and with at least 4096 bytes.
+	 */
+	uint64_t bytes;
+	uint64_t files; /**< The number of names in the directory, at any depth. */
+};
+
+/** The options of a task. Start from JSL_VOLUME_TASK_OPTS_INIT. */
+struct jsl_volume_task_opts {
+	size_t size;   /**< Set by JSL_VOLUME_TASK_OPTS_INIT. */
+	uint64_t kind; /**< An enum jsl_volume_task_kind. */
+	/** The absolute path of a directory from jsl_volume_make_dir() (copied). */
+	const char *dir;
+	/** Likewise for the copy of a mirror task. It may have any contents. */
+	const char *mirror;
+	/**
+	 * Likewise for a directory in which a mirror task notes the files that it need not
+	 * compare next time. Its notes are ignored after a failure, after a crash, and
+	 * with another dir or mirror.
+	 */
+	const char *index;
+	/** The archive of an import into an empty dir. The task takes a reference. */
+	struct jsl_stream *archive;
+	uint64_t compression; /**< Of an export: an enum jsl_volume_compression. */
+	uint64_t max_bytes;   /**< Of an import, as in jsl_volume_result.bytes. */
+	/** A mirror task or an import fails if it would leave less free space, in bytes. */
+	uint64_t reserve_bytes;
+	int64_t lock_fd; /**< As in struct jsl_instance_volume. */
+	void *arg;	 /**< Passed to the callbacks; borrowed. */
+	/** A mirror task has reached a step. Not NULL for such a task. */
+	void (*on_step)(void *arg, enum jsl_volume_step step);
+	/** The task has ended, and its processes are gone. Not NULL. */
+	void (*on_end)(void *arg, const struct jsl_volume_result *result);
+};
+
+/** Default options. Set kind, dir and the callbacks as well. */
+#define JSL_VOLUME_TASK_OPTS_INIT JSL_OPTS(jsl_volume_task_opts, JSL_SET(lock_fd, -1))
+
+/** An opaque task. */
+struct jsl_volume_task;
+
+/**
+ * Checks the syntax of a path for jsl_instance_opts.volume_path, and that it does not
+ * hide a part of the sandbox, such as /proc.
+ *
+ * @param path borrowed
+ * @return NULL, or why the path is refused (static), such as "it contains '..'"
+ */
+JSL_API const char *jsl_volume_check_path(const char *path);
+
+/**
+ * Creates an empty directory that only the sandboxes of a runner can write to. It is not
+ * synced. Unlike the other functions of a runner, this one may be called from any thread.
+ *
+ * @param r    the runner
+ * @param path borrowed
+ * @return 0, or an error of mkdir(2) or chown(2)
+ */
+JSL_API int jsl_volume_make_dir(const struct jsl_runner *r, const char *path);
+
+/**
+ * Starts a task. Then on_end is called.
+ *
+ * @param[out] ret_t the task (given: free it with jsl_volume_task_free(), also after
+ *                   on_end, and before the runner)
+ * @param r          the runner
+ * @param opts       borrowed for the call
+ * @return 0; -EINVAL: an option is missing or out of range; -ENOPKG: bubblewrap or
+ * jsl-volume is not installed; -ENOMEM; an error of fork(2)
+ */
+JSL_API int jsl_volume_task_new(struct jsl_volume_task **ret_t, struct jsl_runner *r,
+				const struct jsl_volume_task_opts *opts);
+
+/**
+ * Kills a task if it is still running, and frees it. No callback follows.
+ *
+ * @param t the task (taken), or NULL
+ */
+JSL_API void jsl_volume_task_free(struct jsl_volume_task *t);
+
+/**
+ * Lets a mirror task continue after JSL_VOLUME_BARRIER or JSL_VOLUME_QUIET.
+ *
+ * @param t the task
+ */
+JSL_API void jsl_volume_task_continue(struct jsl_volume_task *t);
+
+/**
+ * Kills a task. on_end follows, with -ECANCELED unless the task has already succeeded.
+ *
+ * @param t the task
+ */
+JSL_API void jsl_volume_task_cancel(struct jsl_volume_task *t);
+
+/**
+ * Hands over the archive of an export. The stream is complete only if the task succeeds.
+ * Releasing it early cancels the task.
+ *
+ * @param t the task
+ * @return the stream (given: release it with jsl_stream_unref()); NULL for another kind
+ * of task, and after the first call
+ */
+JSL_API struct jsl_stream *jsl_volume_task_stream(struct jsl_volume_task *t);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
