@@ -35,6 +35,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/turns.c %D%/turns.h \
 	%D%/utf8.c %D%/utf8.h \
 	%D%/util.h \
+	%D%/volume_path.c %D%/volume_path.h \
 	%D%/voter_list.c %D%/voter_list.h
 
 # For the programs. libjsl.so hides these functions, so the programs get a copy.
@@ -57,4 +58,5 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/siphash.c \
 	%D%/timestamp.c %D%/timestamp.h \
 	%D%/turns.c \
-	%D%/utf8.c
+	%D%/utf8.c \
+	%D%/volume_path.c

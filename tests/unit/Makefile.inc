@@ -2,7 +2,7 @@
 c_tests += %D%/test_base %D%/test_journal_files %D%/test_journal_flags %D%/test_sized %D%/test_voter_list
 c_tests += %D%/test_utf8
 %C%_test_utf8_LDADD = lib/base/libjsl-base.la $(LDADD)
-c_tests += %D%/test_turns
+c_tests += %D%/test_turns %D%/test_volume_path
 c_tests += %D%/test_stream
 stream_ends = tests/lib/stream_ends.c tests/lib/stream_ends.h tests/lib/stream_loop.h
 c_tests += %D%/test_destination %D%/test_jvm_options %D%/test_reach
