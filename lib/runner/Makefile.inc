@@ -90,7 +90,8 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/sandbox/apparmor.c %D%/sandbox/apparmor.h \
 	%D%/sandbox/cgroup.c %D%/sandbox/cgroup.h \
 	%D%/sandbox/child.c %D%/sandbox/child.h \
-	%D%/sandbox/pid_ns.c %D%/sandbox/pid_ns.h
+	%D%/sandbox/pid_ns.c %D%/sandbox/pid_ns.h \
+	%D%/sandbox/shortcut.c %D%/sandbox/shortcut.h
 
 # jsl-pager runs outside the sandbox. Only this program needs liblz4.
 pkglibexec_PROGRAMS += %D%/jsl-pager

@@ -36,14 +36,19 @@ struct birth {
 	char parent[PID_TEXT]; /* its number in /proc; "": unknown */
 };
 
+static void say(const char *text)
+{
+	(void)!write(2, text, strlen(text));
+}
+
 static void fail(const char *what)
 {
 	const char *why = strerrordesc_np(errno);
 
-	(void)!write(2, what, strlen(what));
-	(void)!write(2, ": ", 2);
+	say(what);
+	say(": ");
 	if (why != NULL)
-		(void)!write(2, why, strlen(why));
+		say(why);
 	_exit(127);
 }
 
@@ -105,6 +110,15 @@ static void drop_user(const struct jsl_runner__child_opts *o)
 		fail("changing the user");
 	if (geteuid() != o->uid || syscall(SYS_setresuid, -1, 0, -1) == 0)
 		fail("giving up root");
+}
+
+static void make_shortcuts(const struct jsl_runner__child_opts *o)
+{
+	if (jsl_runner__shortcuts_mount(&o->shortcuts, o->uid, o->gid))
+		return;
+	say("the sandbox's user needs permission to enter all directories above ");
+	say(o->shortcuts.paths[0]);
+	fail(", because it cannot be mounted elsewhere");
 }
 
 /** Join the control groups with the runner's rights. Returns false with errno. */
@@ -183,6 +197,7 @@ static void __attribute__((noreturn)) run_child(const struct jsl_runner__child_o
 	stat = open("/proc/self/stat", O_RDONLY | O_CLOEXEC);
 	if (!jsl_runner__pid_ns_mount(o->pid_ns))
 		fail("mounting /proc");
+	make_shortcuts(o);
 	if (o->drop)
 		drop_user(o);
 	umask(0022);

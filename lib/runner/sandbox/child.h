@@ -13,6 +13,7 @@
 #include <sys/types.h>
 
 #include "runner/sandbox/pid_ns.h"
+#include "runner/sandbox/shortcut.h"
 
 struct jsl_runner__child_opts {
 	const char *path; /* NULL: write "ok" to descriptor 2 instead */
@@ -26,6 +27,7 @@ struct jsl_runner__child_opts {
 	const int *groups; /* cgroup.procs of the groups to join; borrowed */
 	size_t n_groups;
 	enum jsl_runner__pid_ns pid_ns;
+	struct jsl_runner__shortcuts shortcuts; /* only with @drop */
 };
 
 struct jsl_runner__child {
