@@ -14,6 +14,7 @@
 #include "app/store/model/settings.h"
 #include "app/store/model/sizes.h"
 #include "base/rule.h"
+#include "base/volume_path.h"
 
 /* Only words can be numbers, so a tolerance without a way to compare selects them. */
 static void imply_words(Store__Request *r)
@@ -67,6 +68,8 @@ static bool has_sound_function_fields(const Store__Request *r)
 {
 	if (r->handler != NULL &&
 	    (r->handler[0] == '\0' || !is_short(r->handler) || r->server))
+		return false;
+	if (r->volume != NULL && jsl_volume_path_check(r->volume) != NULL)
 		return false;
 	if (!jsl_domains_are_valid(r->domains))
 		return false;

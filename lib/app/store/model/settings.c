@@ -35,6 +35,11 @@ bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 		request->domains = NULL;
 		named = true;
 	}
+	if (request->volume != NULL) {
+		to->volume = request->volume;
+		request->volume = NULL;
+		named = true;
+	}
 	if (request->has_statement) {
 		JSL_STORE_SET(to, statement, request->statement);
 		request->has_statement = false;
@@ -225,6 +230,13 @@ static void merge_domains(struct jsl_settings *m, Store__Texts *by)
 	m->changed = true;
 }
 
+/* The record of a volume keeps its size (S49). */
+static void merge_scalars(struct jsl_settings *m, Store__Settings by)
+{
+	by.has_volume_mb = false;
+	m->changed = jsl_fields_merge_settings(&m->settings, &by);
+}
+
 void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 			struct jsl_settings *ret_merged)
 {
@@ -239,7 +251,7 @@ void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 	m->settings.name = by->name;
 	if (!JSL_RULE(S24_KEPT))
 		m->settings.access = STORE__ACCESS__ACCESS_KEYS;
-	m->changed = jsl_fields_merge_settings(&m->settings, by);
+	merge_scalars(m, *by);
 	merge_env(m, by);
 	merge_schedule(m, by->schedule);
 	merge_domains(m, by->domains);
