@@ -139,6 +139,7 @@ START_TEST(an_answer_keeps_its_fields)
 		.sleeping = 8,
 		.woken = true,
 		.wake_us = 9,
+		.version = 10,
 		.queue_us = 4,
 		.start_us = 5,
 		.result = {.status = JSL_STATUS_EXCEPTION,
@@ -152,7 +153,7 @@ START_TEST(an_answer_keeps_its_fields)
 	ck_assert_int_eq(jsl_message_answer_decode(blob, &m), 0);
 	ck_assert(m.kind == in.kind && m.cold && m.instances == 2 && m.room == 3);
 	ck_assert(m.ready == 2 && m.healthy == 1 && m.startup_ms == 7);
-	ck_assert(m.sleeping == 8 && m.woken && m.wake_us == 9);
+	ck_assert(m.sleeping == 8 && m.woken && m.wake_us == 9 && m.version == 10);
 	ck_assert(m.queue_us == 4 && m.start_us == 5 && m.result.run_us == 6);
 	ck_assert_int_eq(m.result.status, JSL_STATUS_EXCEPTION);
 	ck_assert_str_eq(m.result.message, "threw");
@@ -193,6 +194,20 @@ START_TEST(the_messages_of_0_3_are_understood)
 	ck_assert_int_eq(jsl_message_answer_decode(blob, &answer), 0);
 	ck_assert(answer.ready == 2 && answer.healthy == 2 && answer.startup_ms == 0);
 	ck_assert(answer.sleeping == 0 && !answer.woken && answer.wake_us == 0);
+	jsl_blob_unref(blob);
+}
+END_TEST
+
+START_TEST(an_answer_of_0_4_names_no_version)
+{
+	struct jsl_message_answer answer = {
+		.kind = JSL_ANSWER_ANSWERED, .wake_us = 9, .version = 3};
+	struct jsl_blob *blob;
+
+	ck_assert_int_eq(jsl_message_answer_encode(&answer, &blob), 0);
+	blob = with_short_head(blob, 69);
+	ck_assert_int_eq(jsl_message_answer_decode(blob, &answer), 0);
+	ck_assert(answer.wake_us == 9 && answer.version == 0);
 	jsl_blob_unref(blob);
 }
 END_TEST
@@ -629,7 +644,97 @@ START_TEST(w16_only_a_possible_successor_is_waited_for)
 }
 END_TEST
 
-SUITE_MAIN("router", w2_only_a_load_that_outlasts_a_start_spreads,
+/* ---- volumes ---- */
+
+/* Makes a call of a version whose volume is on @worker, and checks that it goes there. */
+static void expect_call_at(struct jsl_router *r, uint64_t worker)
+{
+	struct jsl_version_settings version = single;
+	struct jsl_router_call c = {.wait_ms = 60000};
+	struct jsl_router_action a;
+
+	version.worker = worker;
+	version.max_instances = 8;
+	ck_assert_int_eq(jsl_router_call(r, NOW_US, &version, &c), 0);
+	while (jsl_router_next(r, NOW_US, &a) && a.kind == JSL_ROUTER_PROBE) {
+		ck_assert_uint_eq(a.worker, worker);
+		jsl_router_probed(r, NOW_US, worker, version.number, NULL);
+	}
+	ck_assert(a.kind == JSL_ROUTER_SEND && a.worker == worker);
+	ck_assert(a.terms.part == 1 && a.terms.patience_ms == 0);
+	ck_assert(jsl_router_answered(r, NOW_US, &c, &answered));
+	ck_assert_ptr_null(jsl_router_check(r));
+}
+
+START_TEST(v2_calls_follow_the_volume_also_to_a_draining_worker)
+{
+	struct jsl_router *r = jsl_router_new(1);
+	struct jsl_node_info infos[3];
+
+	ck_assert_int_eq(set_members(r, JSL_COUNT(infos)), 0);
+	ck_assert(call_once(r, single.number, 1)); /* it has no volume yet */
+	for (uint64_t worker = 1; worker <= JSL_COUNT(infos); worker++)
+		expect_call_at(r, worker);
+	fill_members(infos, JSL_COUNT(infos));
+	infos[1].conditions = JSL_NODE_DRAINING;
+	ck_assert_int_eq(jsl_router_set_members(r, infos, JSL_COUNT(infos)), 0);
+	expect_call_at(r, 2);
+	jsl_router_free(r);
+}
+END_TEST
+
+START_TEST(v2_a_call_waits_for_the_worker_of_its_volume)
+{
+	for (int leaderless = 0; leaderless <= 1; leaderless++) {
+		struct jsl_version_settings version = single;
+		struct jsl_router_call c = {.wait_ms = 20000};
+		struct jsl_router *r = jsl_router_new(1);
+		struct jsl_router_action a;
+		uint64_t now_us = NOW_US;
+
+		version.worker = 3;
+		ck_assert_int_eq(set_members(r, 2), 0);
+		jsl_router_set_leaderless(r, leaderless);
+		ck_assert_int_eq(jsl_router_call(r, now_us, &version, &c), 0);
+		while (!jsl_router_next(r, now_us, &a)) {
+			now_us = jsl_router_deadline(r);
+			jsl_router_timer(r, now_us);
+		}
+		ck_assert(a.kind == JSL_ROUTER_END && a.end == JSL_ROUTER_NO_VOLUME);
+		ck_assert_uint_eq((now_us - NOW_US) / 1000, 20000);
+
+		ck_assert_int_eq(jsl_router_call(r, now_us, &version, &c), 0);
+		ck_assert(!jsl_router_next(r, now_us, &a));
+		ck_assert_int_eq(set_members(r, 3), 0);
+		ck_assert(jsl_router_next(r, now_us, &a));
+		ck_assert(a.kind == JSL_ROUTER_SEND && a.worker == 3);
+		jsl_router_cancel(r, &c);
+		jsl_router_free(r);
+	}
+}
+END_TEST
+
+START_TEST(v2_the_instance_of_a_volume_gets_no_successor)
+{
+	struct jsl_version_settings version = single;
+	struct jsl_node_info members[2];
+	struct jsl_message_probe probe;
+	struct jsl_handover h;
+
+	version.worker = 1;
+	fill_members(members, JSL_COUNT(members));
+	members[0].conditions = JSL_NODE_DRAINING;
+	jsl_handover_init(&h, NOW_US, 1);
+	ck_assert_uint_eq(jsl_handover_next(&h, NOW_US, &version, members, 2, &probe), 0);
+	ck_assert_int_eq(h.state, JSL_HANDOVER_FAILED);
+}
+END_TEST
+
+SUITE_MAIN("router", v2_calls_follow_the_volume_also_to_a_draining_worker,
+	   v2_a_call_waits_for_the_worker_of_its_volume,
+	   v2_the_instance_of_a_volume_gets_no_successor,
+	   an_answer_of_0_4_names_no_version,
+	   w2_only_a_load_that_outlasts_a_start_spreads,
 	   a_search_ends_with_the_first_free_instance,
 	   silent_workers_do_not_use_up_a_short_wait,
 	   w1_a_refused_call_ends_only_when_no_leader_is_expected,
