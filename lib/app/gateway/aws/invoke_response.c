@@ -90,10 +90,10 @@ static bool has_room(struct jsl_exchange *x, size_t len)
 	       jsl_http_may_take(x->req, JSL_RESOURCE_CALL_ANSWERS, len, &shortage);
 }
 
-/* For an alias, the answer and the log name the version that has run. */
+/* Except for $LATEST, the answer and the log name the version that has run. */
 static void note_version(struct jsl_exchange *x, uint64_t version)
 {
-	if (jsl_qualifier_alias(&x->qualifier) != NULL)
+	if (!jsl_qualifier_is_newest(&x->qualifier))
 		x->qualifier.version = version;
 }
 
@@ -263,6 +263,8 @@ void jsl_aws_respond_handler(struct jsl_exchange *x, const struct jsl_invocation
 	call->failed = answered && a->result.code >= 500;
 	if (end->no_leader)
 		jsl_exchange_problem(x, 503, "no_leader", a->result.message);
+	else if (end->no_volume)
+		jsl_exchange_problem(x, 503, "volume_unavailable", a->result.message);
 	else if (a->kind == JSL_ANSWER_FULL)
 		throttle(x, a->result.message);
 	else if (asks)

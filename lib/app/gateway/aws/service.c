@@ -76,6 +76,7 @@ static const struct error {
 	{403, 403, "AccessDeniedException"},
 	{404, 404, "ResourceNotFoundException"},
 	{408, 408, "RequestTimeoutException"},
+	{409, 409, "ResourceConflictException"},
 	{413, 413, "RequestTooLargeException"},
 	{415, 415, "UnsupportedMediaTypeException"},
 	{417, 400, "InvalidParameterValueException"},

@@ -113,12 +113,18 @@ static void warn_of_network(json_t **o, const struct jsl_gateway *g,
 
 json_t *jsl_release_json(const struct jsl_exchange *x, const Store__RpcReply *reply)
 {
+	const Store__Endpoint *e = reply->functions[0]->endpoint;
 	json_t *o = jsl_function_describe(x, reply->functions[0]);
 
 	jsl_release_add_warnings(&o, reply);
 	warn_of_network(&o, x->gateway, reply->functions[0]->network);
 	if (reply->has_restored)
 		jsl_json_set(&o, "restored", jsl_json_integer(reply->restored));
+	if (reply->has_restored && e != NULL && e->volume != NULL)
+		add_warning(
+			&o,
+			json_string("a rollback changes only the code; the volume "
+				    "keeps the data that newer versions have written"));
 	return o;
 }
 

@@ -53,6 +53,10 @@ static const struct jsl_http_pass unknown_host = JSL_HTTP_REFUSAL(
 	404, "not_found",
 	"no function has this host name; add it to a function with --domain, or to "
 	"origins in jsl.conf if it is a name of the gateway");
+static const struct jsl_http_pass superseded = JSL_HTTP_REFUSAL(
+	409, "volume_conflict",
+	"a function with a volume runs only its newest version; call it without a "
+	"version, or make this version the newest with jsl-client rollback");
 static const struct jsl_http_pass unchecked_key =
 	JSL_HTTP_REFUSAL(503, "no_leader", "the key cannot be checked without a leader");
 static const struct jsl_http_pass unchecked = JSL_HTTP_REFUSAL(
@@ -143,6 +147,21 @@ static const struct jsl_http_pass *check_access(const struct jsl_access *a)
 	return NULL;
 }
 
+static const struct jsl_http_pass *check_version(const struct jsl_gateway *g,
+						 const Store__Endpoint *e)
+{
+	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
+
+	if (e != NULL && e->volume != NULL && jsl_catalog_find(catalog, e->name, 0) != e)
+		return &superseded;
+	return NULL;
+}
+
+bool jsl_access_is_superseded(const struct jsl_access *a)
+{
+	return a->pass.detail == superseded.detail;
+}
+
 static const struct jsl_http_pass *check_caller(const struct jsl_gateway *g,
 						const struct jsl_http_req *req,
 						const struct jsl_access *a)
@@ -208,6 +227,8 @@ static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 	if (jsl_http_key(req) == NULL)
 		a->is_owner = !stranger;
 	refusal = check_caller(g, req, a);
+	if (refusal == NULL)
+		refusal = check_version(g, a->endpoint);
 	if (refusal != NULL)
 		a->pass = *refusal;
 	else if (strcmp(jsl_http_method_name(req), "CONNECT") == 0)
@@ -256,6 +277,8 @@ static void judge_ticket(const struct jsl_gateway *g, const struct jsl_http_req 
 	look_up(g, a);
 	a->is_owner |= ticket->caller_owner == 0;
 	refusal = check_ticket(g, ticket, a);
+	if (refusal == NULL)
+		refusal = check_version(g, a->endpoint);
 	a->is_owner = false; /* the caller might pass a trace on to its own clients */
 	if (refusal != NULL)
 		a->pass = *refusal;
@@ -387,7 +410,7 @@ bool jsl_access_gate_post(void *arg, const struct jsl_http_req *req,
 
 	jsl_access_judge(b->gateway, req, &a);
 	if (is_stranger(req) || (jsl_http_key(req) != NULL && a.key == NULL))
-		is_call = a.pass.status == 0;
+		is_call = a.pass.status == 0 || jsl_access_is_superseded(&a);
 	else
 		is_call = jsl_endpoint_is_handler(a.endpoint);
 	if (is_call)

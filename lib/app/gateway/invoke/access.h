@@ -69,6 +69,9 @@ bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
 bool jsl_access_gate_post(void *arg, const struct jsl_http_req *req,
 			  struct jsl_http_pass *ret_pass);
 
+/** V2: true if the only obstacle is that a function with a volume has a newer version. */
+bool jsl_access_is_superseded(const struct jsl_access *a);
+
 static inline bool jsl_endpoint_is_handler(const Store__Endpoint *e)
 {
 	return e != NULL && e->kind == STORE__ENDPOINT__KIND__HANDLER;

@@ -77,6 +77,20 @@ void jsl_call_count(struct jsl_exchange *x, const Store__Endpoint *e)
 		c->began_us = jsl_now_us();
 }
 
+/* V4: the worker has held the call during a release, and given it to @version. */
+static void follow_release(const struct jsl_gateway *g, struct jsl_call_context *c,
+			   uint64_t version)
+{
+	const struct jsl_catalog *catalog = jsl_store_client_catalog(g->store_client);
+	const Store__Endpoint *e = jsl_catalog_get(catalog, c->number);
+
+	if (e != NULL)
+		e = jsl_catalog_find(catalog, e->name, version);
+	if (e != NULL)
+		c->number = e->number;
+	c->version = version;
+}
+
 static void take_end(void *arg, const struct jsl_invocation_end *end)
 {
 	struct jsl_exchange *x = arg;
@@ -84,10 +98,12 @@ static void take_end(void *arg, const struct jsl_invocation_end *end)
 
 	if (end->answer.result.stream == NULL)
 		c->invocation = NULL;
+	if (end->answer.version != 0 && end->answer.kind != JSL_ANSWER_GONE)
+		follow_release(x->gateway, c, end->answer.version);
 	c->cold |= end->answer.cold;
 	if (end->answer.woken)
 		jsl_counts_add_event(&x->gateway->counts, c->counts, JSL_CALL_WOKEN);
-	if (end->answer.kind == JSL_ANSWER_FULL && !end->no_leader)
+	if (end->answer.kind == JSL_ANSWER_FULL && !end->no_leader && !end->no_volume)
 		jsl_refusals_add(x->gateway->refusals, c->number,
 				 JSL_INCIDENT_NO_INSTANCE);
 	c->on_end(x, end);
@@ -118,7 +134,11 @@ bool jsl_call_may_follow(struct jsl_exchange *x, const struct jsl_access *a)
 	if (a->pass.status == 0 && jsl_endpoint_is_handler(a->endpoint) &&
 	    a->endpoint->number != jsl_call_of(x)->number)
 		return true;
-	jsl_exchange_problem(x, 404, "not_found", "the function has been deleted");
+	if (jsl_access_is_superseded(a))
+		jsl_exchange_problem(x, a->pass.status, a->pass.code, a->pass.detail);
+	else
+		jsl_exchange_problem(x, 404, "not_found",
+				     "the function has been deleted");
 	return false;
 }
 

@@ -32,6 +32,7 @@ struct error {
 
 static const struct error failed = {502, "failed"}, lost = {502, "lost"},
 			  full = {503, "full"}, no_leader = {503, "no_leader"},
+			  no_volume = {503, "volume_unavailable"},
 			  timeout = {504, "timeout"};
 
 /* The message of a failure may quote the function, so other clients get only its status.
@@ -144,6 +145,13 @@ static void call_again(struct jsl_exchange *x)
 		call_handler(x, &a);
 }
 
+static struct error error_of_full(const struct jsl_invocation_end *end)
+{
+	if (end->no_volume)
+		return no_volume;
+	return end->no_leader ? no_leader : full;
+}
+
 static void on_end(struct jsl_exchange *x, const struct jsl_invocation_end *end)
 {
 	const struct jsl_message_answer *a = &end->answer;
@@ -159,9 +167,7 @@ static void on_end(struct jsl_exchange *x, const struct jsl_invocation_end *end)
 	case JSL_ANSWER_ANSWERED: pass_answer(x, end); break;
 	case JSL_ANSWER_FAILED: fail_by_result(x, failed, &a->result); break;
 	case JSL_ANSWER_TIMEOUT: fail(x, timeout, a->result.message, NULL); break;
-	case JSL_ANSWER_FULL:
-		fail(x, end->no_leader ? no_leader : full, a->result.message, NULL);
-		break;
+	case JSL_ANSWER_FULL: fail(x, error_of_full(end), a->result.message, NULL); break;
 	default: fail(x, lost, a->result.message, NULL); break;
 	}
 }

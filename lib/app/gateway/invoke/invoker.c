@@ -50,7 +50,7 @@ struct jsl_invocation {
 	uint64_t limit_ms;	   /* of its start and its run */
 	enum jsl_answer_kind kind; /* not 0: the router has ended it */
 	const char *message;	   /* likewise */
-	bool no_leader;		   /* likewise */
+	bool no_leader, no_volume; /* likewise */
 	bool shared;		   /* the node has got a reference to `request` */
 	bool delivering;	   /* its callback runs */
 	bool streaming; /* its answer had a stream, so only a cancel frees it */
@@ -144,6 +144,7 @@ static void end_by_router(struct jsl_invocation *c, enum jsl_router_end end)
 	struct jsl_message_answer refusal;
 
 	c->no_leader = end == JSL_ROUTER_NO_LEADER;
+	c->no_volume = end == JSL_ROUTER_NO_VOLUME;
 	if (c->streaming)
 		c->kind = JSL_ANSWER_LOST; /* the recall has failed its streams */
 	else if (end == JSL_ROUTER_WORKER_LOST)
@@ -156,6 +157,9 @@ static void end_by_router(struct jsl_invocation *c, enum jsl_router_end end)
 	else if (c->no_leader)
 		end_later(c, JSL_ANSWER_FULL,
 			  "The function cannot start while the cluster has no leader");
+	else if (c->no_volume)
+		end_later(c, JSL_ANSWER_FULL,
+			  "The worker with the function's volume is unavailable");
 	else if (jsl_message_answer_decode(c->refusal, &refusal) == 0)
 		end_later(c, JSL_ANSWER_FULL, refusal.result.message);
 	else
@@ -171,6 +175,7 @@ static void deliver_ended(struct jsl_invoker *v)
 			.answer.kind = c->kind,
 			.answer.result = {.message = c->message, .detail = ""},
 			.no_leader = c->no_leader,
+			.no_volume = c->no_volume,
 		};
 
 		end.answer.result.status = c->kind == JSL_ANSWER_TIMEOUT

@@ -35,7 +35,8 @@ static const char *find_obstacle(const struct jsl_exchange *x)
 	struct jsl_access a;
 
 	jsl_access_judge(x->gateway, x->req, &a);
-	if (a.pass.status != 0 || a.endpoint == NULL)
+	/* V4: the worker itself ends the calls of a version that a release replaces. */
+	if ((a.pass.status != 0 && !jsl_access_is_superseded(&a)) || a.endpoint == NULL)
 		return "the function was deleted during the call, or the client has "
 		       "lost its access";
 	if (jsl_call_of(x)->has_hosting && a.endpoint->has_owner_hosting &&
