@@ -46,9 +46,10 @@ void jsl_http__refuse_body(struct jsl_http_req *req, int status)
 /* ---- framing ---- */
 
 /* Each byte earns time, but a client cannot save more than request_ms. */
-static void extend_timeout(struct jsl_http__conn *c, size_t bytes)
+void jsl_http__earn_time(struct jsl_http__conn *c, size_t bytes)
 {
-	if (c->running == JSL_HTTP__REQUEST_TIMER)
+	if (c->running == JSL_HTTP__REQUEST_TIMER ||
+	    (c->running == JSL_HTTP__LINGER_TIMER && c->had_pipe))
 		c->due_us =
 			jsl_min(c->due_us + (uint64_t)bytes * 1000000 / JSL_HTTP_RATE_MIN,
 				jsl_now_us() + c->http->request_us);
@@ -85,7 +86,7 @@ static size_t parse(struct jsl_http_req *req, struct jsl_http__str in, size_t *r
 		rest = (struct jsl_http__str){rest.p + n, rest.len - (size_t)n};
 	}
 	req->body_status = -n;
-	extend_timeout(req->conn, before - *room);
+	jsl_http__earn_time(req->conn, before - *room);
 	return in.len - rest.len;
 }
 
@@ -146,7 +147,7 @@ static bool charge_body(struct jsl_http__conn *c)
 	       charge_upload(c, &c->upload, JSL_RESOURCE_UPLOADS);
 }
 
-static bool open_upload(struct jsl_http_req *req)
+bool jsl_http__open_upload(struct jsl_http_req *req)
 {
 	struct jsl_http__upload *u = &req->upload;
 	struct jsl_http__conn *c = req->conn;
@@ -167,7 +168,7 @@ bool jsl_http__collect_body(struct jsl_http_req *req)
 		return false;
 	if (req->is_websocket || req->body.announced > req->buffer_max ||
 	    (req->streaming.is_eager && !is_complete(req)))
-		return open_upload(req);
+		return jsl_http__open_upload(req);
 	if (!charge_body(req->conn))
 		return false;
 	jsl_http__invite_body(req);

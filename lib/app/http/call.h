@@ -12,7 +12,8 @@
  * take the answer to a call for the server's own page. So that answer is in a sandbox.
  *
  * Both bodies of a call may be streams (jsl/stream.h), which the server pumps. After a
- * 101 to a WebSocket handshake, the two streams are the directions of a tunnel.
+ * 101 to a WebSocket handshake, the two streams are the directions of a tunnel. Other
+ * requests may use the pumps too: for a body that is_piped, and for any response.
  */
 
 #include "app/http/http.h"

@@ -236,10 +236,10 @@ static void begin_request(struct jsl_http__conn *c)
 	}
 	if (!charge_connection(c, &pass))
 		return;
-	if (c->req.match.is_streamed)
-		call_handler(c);
-	else
+	if (!c->req.match.is_streamed)
 		c->phase = JSL_HTTP__READING_BODY;
+	else if (!c->req.match.route->streams.is_piped || jsl_http__open_upload(&c->req))
+		call_handler(c);
 }
 
 static void read_head(struct jsl_http__conn *c)
@@ -326,6 +326,7 @@ static void reset(struct jsl_http__conn *c)
  * A socket that is closed with unread bytes resets the connection, and the client may
  * lose the last answer. Many clients read only after they have sent their whole body. So
  * the input is discarded until the client closes or is quiet, for request_ms at most.
+ * Only the rest of a piped body may take longer.
  */
 static void linger(struct jsl_http__conn *c)
 {
@@ -350,6 +351,7 @@ static void end_request(struct jsl_http__conn *c)
 
 	if (c->req.ends_by_close || c->req.pump.on_end != NULL)
 		jsl_http__reset_on_close(c, false);
+	c->had_pipe = c->req.match.is_streamed && c->req.upload.is_stream;
 	reset(c);
 	if (!keep_alive && sends_more && !c->eof)
 		linger(c);
@@ -560,7 +562,9 @@ static size_t receive_once(struct jsl_http__conn *c)
 		c->closing = true;
 	} else if (n == 0) {
 		c->eof = true;
-	} else if (c->phase != JSL_HTTP__LINGERING) {
+	} else if (c->phase == JSL_HTTP__LINGERING) {
+		jsl_http__earn_time(c, (size_t)n);
+	} else {
 		taken = jsl_http__upload_directly(&c->req,
 						  (struct jsl_http__str){buf, (size_t)n});
 		if (taken < (size_t)n)

@@ -131,6 +131,12 @@ struct jsl_http_streams {
 	/* Constants, which may be NULL: */
 	const char *const *types; /* only these media types, up to a NULL, are streamed */
 	const char *setting;	  /* that raises body_max, for the text of 413 */
+	/*
+	 * The handler passes the body on as jsl_http_call_stream(), instead of reading
+	 * pieces. After an early response, the server discards the rest of the body for
+	 * as long as it keeps arriving, so that every client gets to read the response.
+	 */
+	bool is_piped;
 };
 
 /**

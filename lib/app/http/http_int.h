@@ -247,6 +247,7 @@ struct jsl_http__conn {
 	bool closing;		  /* serve() will free it, and write nothing more */
 	bool dismissed;		  /* serve() will write once more, and then close it */
 	bool draining;		  /* a drain covers it */
+	bool had_pipe;		  /* the last request had a body that is_piped */
 	uint64_t unsent;	  /* bytes of the answer, until all of them are written */
 	/* Its last known client holds it in CONNECTIONS, STREAMS, SPARE or LINGERING. */
 	struct jsl_charge place;
@@ -312,8 +313,14 @@ void jsl_http__on_stream(void *arg);
 /** Read on. Returns true when the body is complete, or has become a stream. */
 bool jsl_http__collect_body(struct jsl_http_req *req);
 
+/** Make the body a stream. Returns false without memory. */
+bool jsl_http__open_upload(struct jsl_http_req *req);
+
 /** Read on. Returns true when c->content is the next piece. */
 bool jsl_http__collect_piece(struct jsl_http_req *req);
+
+/** @bytes of a body have arrived, which postpones the running timer. */
+void jsl_http__earn_time(struct jsl_http__conn *c, size_t bytes);
 
 /** Send 100 Continue, if the client waits for it. */
 void jsl_http__invite_body(struct jsl_http_req *req);

@@ -33,7 +33,7 @@ bool jsl_http_reply_call_stream(struct jsl_http_req *req,
 	struct jsl_http__pump *p = &req->pump;
 	int code = response->code;
 
-	assert(req->is_call && (code != 101 || req->is_websocket));
+	assert(code != 101 || req->is_websocket);
 	if (!response->is_events)
 		jsl_http__try_detach(req);
 	else if (req->streaming.detaches && !jsl_http__detach_or_refuse(req))
