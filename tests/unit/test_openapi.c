@@ -14,6 +14,8 @@
 #include "app/gateway/functions/instances.h"
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/routes.h"
+#include "app/gateway/volumes/archives.h"
+#include "app/gateway/volumes/volumes.h"
 #include "app/gateway/web/page.h"
 #include "base/util.h"
 
@@ -357,6 +359,7 @@ START_TEST(has_the_queries)
 	check_query(jsl_fields_threads, operation("get", "/functions/{name}/threads"));
 	check_query(jsl_fields_results, operation("get", "/functions/{name}/results"));
 	check_query(jsl_fields_rollout, operation("get", "/functions/{name}/rollout"));
+	check_query(jsl_fields_export, operation("get", "/volumes/{name}/export"));
 	json_decref(document);
 }
 END_TEST

@@ -97,10 +97,13 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/render/json.c %D%/render/json.h \
 	%D%/render/outcome.c %D%/render/outcome.h \
 	%D%/render/store.c %D%/render/store.h \
+	%D%/render/volume.c %D%/render/volume.h \
 	%D%/stats/counts.c %D%/stats/counts.h \
 	%D%/stats/job_stats.c %D%/stats/job_stats.h \
 	%D%/stats/problems.c %D%/stats/problems.h \
 	%D%/stats/refusals.c %D%/stats/refusals.h \
+	%D%/volumes/archives.c %D%/volumes/archives.h \
+	%D%/volumes/volumes.c %D%/volumes/volumes.h \
 	%D%/web/asset.c %D%/web/asset.h \
 	%D%/web/codemirror.c %D%/web/codemirror.h \
 	%D%/web/page.c %D%/web/page.h \

@@ -35,6 +35,8 @@
 #include "app/gateway/jobs/jobs.h"
 #include "app/gateway/piston/piston.h"
 #include "app/gateway/routes.h"
+#include "app/gateway/volumes/archives.h"
+#include "app/gateway/volumes/volumes.h"
 #include "app/gateway/web/page.h"
 #include "app/gateway/web/sheet.h"
 #include "base/util.h"
@@ -89,6 +91,16 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_PUT, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_put_alias},
 	{JSL_HTTP_GET, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_alias},
 	{JSL_HTTP_DELETE, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_delete_alias},
+	{JSL_HTTP_GET, "/volumes", JSL_HTTP_KEYS, .api = jsl_api_volumes},
+	{JSL_HTTP_GET, "/volumes/{name}", JSL_HTTP_KEYS, .api = jsl_api_volume},
+	{JSL_HTTP_PATCH, "/volumes/{name}", JSL_HTTP_KEYS, .api = jsl_api_resize_volume},
+	{JSL_HTTP_DELETE, "/volumes/{name}", JSL_HTTP_KEYS, .api = jsl_api_delete_volume},
+	{JSL_HTTP_POST, "/volumes/{name}/adopt", JSL_HTTP_ADMINS,
+	 .api = jsl_api_adopt_volume},
+	{JSL_HTTP_GET, "/volumes/{name}/export", JSL_HTTP_KEYS,
+	 .api = jsl_api_export_volume},
+	{JSL_HTTP_PUT, "/volumes/{name}/import", JSL_HTTP_KEYS,
+	 .api = jsl_api_import_volume, .pipes_body = true},
 	{JSL_HTTP_POST, "/grade-sheet", JSL_HTTP_KEYS, .api = jsl_api_grade_sheet},
 	{JSL_HTTP_GET, "/known-host", JSL_HTTP_PUBLIC, .api = jsl_api_known_host,
 	 .looks_up = true},
@@ -178,6 +190,9 @@ static void bind_api(struct jsl_route_binding *binding, struct jsl_http_route *t
 							       : NULL,
 			.setting = "file-mb in jobs",
 		};
+	if (binding->route->pipes_body)
+		to->streams = (struct jsl_http_streams){.body_max = INT64_MAX,
+							.is_piped = true};
 	to->fn = jsl_exchange_begin;
 	to->arg = binding;
 	to->problems = !jsl_route_is_plain(binding->route);

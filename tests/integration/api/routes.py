@@ -19,6 +19,7 @@ from fixture import DevCluster
 cluster = DevCluster().start()
 api = Client(cluster.gateway.http)
 JAVA = "text/x-java-source"
+ARCHIVES = "application/zip", "application/x-tar"
 ECHO = api.document["components"]["examples"]["Echo"]["value"]
 LATER = {"source": ECHO, "delay_ms": 3600000}  # a job that needs no JVM
 
@@ -48,8 +49,8 @@ class Examples(unittest.TestCase):
             else:
                 headers[name] = example
         for media, content in operation.get("requestBody", {}).get("content", {"": {}}).items():
-            if content.get("schema", {}).get("contentMediaType") == "application/zip":
-                continue  # JSON cannot hold such an example; named_files.py sends jars
+            if content.get("schema", {}).get("contentMediaType") in ARCHIVES:
+                continue  # JSON cannot hold such an example; other tests send archives
             body = example_of(content) if media else None
             api.check(body, content.get("schema", {}))
             if media == "multipart/form-data":
@@ -60,6 +61,8 @@ class Examples(unittest.TestCase):
                 self.assertIn(b"change-voters", answer.body)  # which --dev does not allow
             elif path.startswith("/known-host"):
                 self.assertIn("trusted-proxies", answer.body["detail"])  # --dev has none
+            elif path.startswith("/volumes/"):
+                self.assertEqual(answer.status, 404, answer)  # volumes/routes.py has a volume
             else:
                 self.assertLess(answer.status, 300, (method, path, answer))
             if (method, path) == ("POST", "/jobs"):

@@ -9,6 +9,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "app/gateway/core/audit.h"
 #include "app/gateway/core/auth.h"
@@ -107,15 +108,16 @@ static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
 	jsl_exchange_fn fn = a->on_reply;
 	const char *verb = a->verb;
 	const char *qualifier = x->qualifier.alias;
+	bool may_create = a->fields != NULL && strcmp(a->subject, "volume") != 0;
 	char number[JSL_DECIMAL_MAX];
 
 	if (reply->n_functions > 0) {
 		(void)jsl_decimal(reply->functions[0]->version->version, number);
 		qualifier = number;
 	}
-	if (a->fields != NULL && !reply->created)
+	if (may_create && !reply->created)
 		verb = "changed";
-	else if (a->fields != NULL && reply->n_functions == 0)
+	else if (may_create && reply->n_functions == 0)
 		verb = "created";
 	/* Otherwise that version was there, and nothing has changed. */
 	if (reply->n_functions == 0 || reply->created || a->fields != NULL)
@@ -160,6 +162,23 @@ static char *settings_of(ProtobufCBinaryData packed)
 	return json_dumps(fields, JSL_JSON_FLAGS);
 }
 
+static struct audit describe_volume(const Store__RpcRequest *q)
+{
+	struct audit a = {.subject = "volume", .verb = "deleted"};
+	json_auto_t *fields = NULL;
+
+	if (q->kind == JSL_STORE_RPC(RESIZE_VOLUME)) {
+		a.verb = "resized";
+		fields = json_pack("{s:o}", "volume_mb", jsl_json_integer(q->volume_mb));
+	} else if (q->kind == JSL_STORE_RPC(ADOPT_VOLUME)) {
+		a.verb = "adopted";
+		fields = json_pack("{s:s?}", "owner", q->key_name);
+	}
+	if (fields != NULL)
+		a.fields = json_dumps(fields, JSL_JSON_FLAGS);
+	return a;
+}
+
 static struct audit describe(const Store__RpcRequest *q)
 {
 	json_auto_t *fields = NULL;
@@ -187,6 +206,9 @@ static struct audit describe(const Store__RpcRequest *q)
 				      .fields = json_dumps(fields, JSL_JSON_FLAGS)};
 	case JSL_STORE_RPC(DELETE_ALIAS):
 		return (struct audit){.subject = "alias", .verb = "deleted"};
+	case JSL_STORE_RPC(RESIZE_VOLUME):
+	case JSL_STORE_RPC(DELETE_VOLUME):
+	case JSL_STORE_RPC(ADOPT_VOLUME): return describe_volume(q);
 	case JSL_STORE_RPC(DELETE_KEY):
 		return (struct audit){.subject = "key", .verb = "deleted"};
 	case JSL_STORE_RPC(NEW_SECRET):
@@ -225,4 +247,11 @@ void jsl_audit_file(const struct jsl_exchange *x, const uint8_t sha256[JSL_SHA25
 	jsl_log_write(&x->gateway->log, JSL_LOG_INFO, "audit",
 		      "file %s %s by %s: %" PRIu64 " bytes", name,
 		      is_certain ? "stored" : "may have been stored", client, size);
+}
+
+void jsl_audit_volume(const struct jsl_gateway *g, const char *name, const char *verb,
+		      const char *client)
+{
+	jsl_log_write(&g->log, JSL_LOG_INFO, "audit", "volume %s %s by %s", name, verb,
+		      client);
 }

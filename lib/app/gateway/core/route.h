@@ -36,6 +36,7 @@ struct jsl_route {
 	bool lowers_limits; /* a limit that is too high is lowered; else it is refused */
 	bool takes_file;    /* each body is a stream of up to file-mb */
 	bool takes_archive; /* likewise, but only a body with the type of a jar or zip */
+	bool pipes_body;    /* each body is a stream of any size, which it passes on */
 	/* See struct jsl_http_route. */
 	bool is_probe, looks_up, has_hosts;
 	jsl_http_gate_fn gate;

@@ -9,6 +9,7 @@
 
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/store.h"
+#include "app/gateway/render/volume.h"
 #include "app/store/model/problems.h"
 #include "app/store/model/results.h"
 #include "base/output_file.h"
@@ -336,6 +337,8 @@ void jsl_render_grants(json_t **o, const Store__FunctionView *view)
 	if (view->services != NULL)
 		jsl_json_set(o, "services",
 			     texts_json(view->services->of, view->services->n_of));
+	if (view->volume != NULL)
+		jsl_render_volume_of_function(o, view->volume);
 }
 
 static void set_bytes_or_null(json_t **o, const char *key, bool has,

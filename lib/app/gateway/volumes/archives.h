@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_VOLUMES_ARCHIVES_H
+#define JSL_GATEWAY_VOLUMES_ARCHIVES_H
+
+/*
+ * The export and the import of a volume (V4). The leader checks the caller and names the
+ * worker. The HTTP server and the node then move the archive as a stream, so a failure at
+ * either end never looks like a complete archive at the other.
+ */
+
+#include "app/gateway/core/exchange.h"
+#include "app/gateway/parse/fields.h"
+
+/* The query of an export, which is read into a Functions__VolumeRequest. */
+extern const struct jsl_field jsl_fields_export[];
+
+/** GET /volumes/{name}/export */
+void jsl_api_export_volume(struct jsl_exchange *x, struct jsl_reader *r);
+
+/** PUT /volumes/{name}/import */
+void jsl_api_import_volume(struct jsl_exchange *x, struct jsl_reader *r);
+
+#endif
