@@ -3,6 +3,7 @@ include $(srcdir)/lib/app/files/Makefile.inc
 include $(srcdir)/lib/app/store/Makefile.inc
 include $(srcdir)/lib/app/store/backup/Makefile.inc
 include $(srcdir)/lib/app/functions/Makefile.inc
+include $(srcdir)/lib/app/volumes/Makefile.inc
 include $(srcdir)/lib/app/disk/Makefile.inc
 include $(srcdir)/lib/app/logs/Makefile.inc
 include $(srcdir)/lib/app/transfer/Makefile.inc

@@ -540,6 +540,25 @@ enum jsl_rule {
 	JSL_RULE_F4_DELETE,        /* a voter deletes unlisted files */
 	JSL_RULE_F4_ASIDE,         /* an accepted loss sets files aside */
 	JSL_RULE_F8_WITHDRAWN,     /* an eviction ends confirmations */
+
+	JSL_RULE_V2_LOCK,          /* the processes of an ended holder are awaited */
+	JSL_RULE_V2_RESTART,       /* and those of a killed worker */
+	JSL_RULE_V2_PHASE,         /* no instance starts while the data must stand still */
+	JSL_RULE_V2_STALE,         /* a stale catalog starts no older revision */
+	JSL_RULE_V2_HISTORY,       /* a new history may have lower numbers */
+	JSL_RULE_V3_BARRIER,       /* writes in progress end before the first pass */
+	JSL_RULE_V3_QUIET,         /* nothing writes during the last pass */
+	JSL_RULE_V3_CANCELLED,     /* a cancelled copy does not count */
+	JSL_RULE_V3_SWAP_INDEX,    /* a swap voids the index */
+	JSL_RULE_V3_IMPORT_INDEX,  /* an import voids the index */
+	JSL_RULE_V4_FORCED,        /* a revision without a rollout gets a trial too */
+	JSL_RULE_V4_READY,         /* a trial lasts until its instance is ready */
+	JSL_RULE_V4_COMMIT,        /* and until its candidate is committed */
+	JSL_RULE_V4_DURABLE,       /* calls wait until the undo is cleared on the disk */
+	JSL_RULE_V4_UNDO,          /* a failed trial is undone */
+	JSL_RULE_V4_RECOVER,       /* also after a crash */
+	JSL_RULE_V4_WHOLE,         /* only a complete import becomes live */
+	JSL_RULE_V4_SWITCH,        /* an import waits for the end of the instance */
 };
 /* clang-format on */
 

@@ -30,6 +30,7 @@ lib/app/files        | base                                        | pure protob
 lib/app/store        | base files                                  | pure protobuf
 lib/app/store/backup | base store/model                            | libc openssl
 lib/app/functions    | base store/model                            | pure protobuf
+lib/app/volumes      | base                                        | pure
 lib/app/disk         | base                                        | libc event openssl
 lib/app/logs         | base store/model disk                       | libc event protobuf
 lib/app/transfer/core | base store/model                           | pure
@@ -37,7 +38,7 @@ lib/app/transfer     | base files disk transfer                    | libc event 
 lib/app/sheet        | base                                        | libc openssl
 lib/app/http         | base                                        | libc event openssl
 lib/app/daemon       | base files store http                       | libc event
-lib/app/peer         | base files store functions disk logs transfer http daemon | libc event
+lib/app/peer         | base files store functions volumes disk logs transfer http daemon | libc event
 lib/app/gateway/history | base                                     | pure
 lib/app/gateway      | base store functions logs transfer sheet http daemon peer gateway | libc event jansson openssl zlib
 lib/app/client       | base store/backup sheet                     | libc jansson curl openssl
@@ -51,8 +52,8 @@ cat >"$tmp/order" <<'ORDER'
 lib/app/store     | model client state objects leader api
 lib/runner        | box twin pager sandbox network host files jvm cds pool result job grading instance
 lib/app/functions | model router pool pool/state pool/dispatch pool/release pool/eviction pool/start pool/control
-lib/app/peer      | files host restore
-lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions volumes admin aws piston web
+lib/app/peer      | files volumes host restore
+lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
 lib/app/client    | base cli login api input project output grading init attack mcp commands
 ORDER
 
@@ -165,7 +166,7 @@ FILENAME ~ /\/files$/ { known[$0] = 1; next }
 # Functions that a core must not call, although it may include their headers.
 # shellcheck disable=SC2046
 awk '/^[ \t]*(\/\*|\*)/ { next }
-FILENAME ~ /^lib\/(election|gossip|queue|journal|request|cluster|app\/files|app\/store|app\/functions|app\/transfer\/core)\// &&
+FILENAME ~ /^lib\/(election|gossip|queue|journal|request|cluster|app\/files|app\/store|app\/functions|app\/volumes|app\/transfer\/core)\// &&
 /(^|[^_a-zA-Z0-9>.])(rand|random|srand|drand48|getenv|system|time|clock|printf)\(/ {
 	print FILENAME ":" FNR ": a core may not call this:" $0
 }' $(cat "$tmp/files") >>"$tmp/bad"

@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_VOLUMES_ARBITER_H
+#define JSL_VOLUMES_ARBITER_H
+
+/*
+ * The state machine of one volume on its worker (V2, V4). It grants the volume to one
+ * instance at a time, and runs one operation at a time: a release, an export, an import
+ * or the deletion. This is a core: it has no I/O and no clock.
+ *
+ * The caller reports an event, and then takes actions from jsl_arbiter_next() until there
+ * is none. It may report further events between two actions.
+ *
+ * The first start of a revision is a trial, and the mirror keeps the data from before it:
+ *
+ *	MIRROR -> EVICT -> CONTINUE -> SAVE (undo) -> GRANT -> SAVE (no undo) -> ADMIT
+ *
+ * No call reaches an instance before its ADMIT. So if the instance ends or the worker
+ * crashes while the undo is pending, the mirror can become the live directory without an
+ * agreement with any other node.
+ */
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <jsl/volume.h>
+
+#include "base/list.h"
+
+/** A volume has four directories with the numbers 0 to 3, which swap these roles. */
+enum jsl_arbiter_role {
+	JSL_ARBITER_LIVE,
+	JSL_ARBITER_SPARE,     /* the mirror, or the target of an import */
+	JSL_ARBITER_DISCARDED, /* the live directory of the last failed trial */
+	JSL_ARBITER_REPLACED,  /* the live directory before the last import */
+	JSL_ARBITER_ROLES
+};
+
+/** Within one history, the pair of these numbers only grows. */
+struct jsl_arbiter_revision {
+	uint64_t number; /* of the version; 0: none */
+	uint64_t revision;
+};
+
+/** What survives a crash. */
+struct jsl_arbiter_state {
+	uint32_t dirs[JSL_ARBITER_ROLES];
+	bool has_undo; /* the spare directory has the data from before a trial */
+	uint64_t history;
+	struct jsl_arbiter_revision served; /* the last one that was admitted */
+};
+
+#define JSL_ARBITER_STATE_INIT ((struct jsl_arbiter_state){.dirs = {0, 1, 2, 3}})
+
+/** What the worker may do with the volume. */
+enum jsl_arbiter_access {
+	JSL_ARBITER_UNKNOWN, /* there is no complete catalog, so claims wait */
+	JSL_ARBITER_OPEN,
+	JSL_ARBITER_NO_STARTS, /* claims are refused */
+	JSL_ARBITER_CLOSED,    /* the holder is evicted too */
+	JSL_ARBITER_DELETED,   /* and then the volume is destroyed */
+};
+
+/** What the catalog says. */
+struct jsl_arbiter_view {
+	enum jsl_arbiter_access access;
+	uint64_t history;
+	struct jsl_arbiter_revision newest;
+};
+
+/** An instance that needs the volume. The caller embeds this in its own object. */
+struct jsl_arbiter_claim {
+	/* Set by the caller. A candidate has no revision until jsl_arbiter_adopt(). */
+	bool is_candidate;
+	struct jsl_arbiter_revision revision;
+
+	/* Private. */
+	struct jsl_list link;
+	bool is_ready, is_admitted, is_evicted;
+};
+
+enum jsl_arbiter_operation {
+	JSL_ARBITER_NOTHING,
+	JSL_ARBITER_RELEASE,
+	JSL_ARBITER_EXPORT,
+	JSL_ARBITER_IMPORT,
+};
+
+/** What a SAVE changes. */
+enum jsl_arbiter_change {
+	JSL_ARBITER_ARMED = 1, /* a trial may begin */
+	JSL_ARBITER_SETTLED,   /* the live directory stays as it is */
+	JSL_ARBITER_UNDONE,    /* the live directory is discarded */
+	JSL_ARBITER_SWITCHED,  /* the live directory is replaced */
+};
+
+enum jsl_arbiter_action_kind {
+	/* For .claim, which stays with the arbiter until jsl_arbiter_drop(). */
+	JSL_ARBITER_GRANT = 1, /* start it on .dir; then jsl_arbiter_ready() */
+	JSL_ARBITER_ADMIT,     /* it may take calls */
+	JSL_ARBITER_REFUSE,    /* end it: the access or the last task is the reason */
+	JSL_ARBITER_EVICT,     /* stop it for .operation, or else for the access */
+	JSL_ARBITER_PAUSE,     /* then jsl_arbiter_paused() */
+	JSL_ARBITER_UNPAUSE,
+
+	/* Call jsl_arbiter_unlocked() when no process of any sandbox or task is left. */
+	JSL_ARBITER_AWAIT_LOCK,
+	/* Store .state atomically, however many tries it takes; then jsl_arbiter_saved().
+	 */
+	JSL_ARBITER_SAVE,
+
+	/* Tasks as in jsl/volume.h. Each ends with jsl_arbiter_task_ended(). */
+	JSL_ARBITER_MIRROR, /* from .dir to .mirror, with jsl_arbiter_step() */
+	JSL_ARBITER_READ,   /* export .dir */
+	JSL_ARBITER_FILL,   /* import into .dir */
+	JSL_ARBITER_CLEAR,  /* empty .dir */
+	JSL_ARBITER_CONTINUE,
+	JSL_ARBITER_CANCEL,
+
+	JSL_ARBITER_FINISH,  /* the transfer has ended, and .has_succeeded or not */
+	JSL_ARBITER_DESTROY, /* remove the volume; this is the last action */
+};
+
+struct jsl_arbiter_action {
+	enum jsl_arbiter_action_kind kind;
+	struct jsl_arbiter_claim *claim;
+	enum jsl_arbiter_operation operation;
+	uint32_t dir, mirror;
+	bool drops_index; /* MIRROR: the notes of the last mirror task are void */
+	struct jsl_arbiter_state state;
+	enum jsl_arbiter_change change;
+	bool has_succeeded;
+};
+
+/** The steps of the operations; see arbiter.c. */
+enum jsl_arbiter_phase {
+	JSL_ARBITER_IDLE,
+	JSL_ARBITER_PREPARING,
+	JSL_ARBITER_AT_BARRIER,
+	JSL_ARBITER_QUIETING,
+	JSL_ARBITER_FINISHING,
+	JSL_ARBITER_SYNCING,
+	JSL_ARBITER_SAVING,
+	JSL_ARBITER_ON_TRIAL,
+	JSL_ARBITER_READING,
+	JSL_ARBITER_EMPTYING,
+	JSL_ARBITER_FILLING,
+	JSL_ARBITER_FILLED,
+	JSL_ARBITER_CLEANING,
+	JSL_ARBITER_DESTROYED,
+};
+
+/** The caller may read `state`, `holder` and `operation`. */
+struct jsl_arbiter {
+	struct jsl_arbiter_state state; /* as on the disk */
+	struct jsl_arbiter_claim *holder;
+	enum jsl_arbiter_operation operation;
+
+	struct jsl_arbiter_view view;
+	struct jsl_list claims;	  /* that wait, the oldest first */
+	struct jsl_list refusals; /* claims that need a REFUSE */
+	enum jsl_arbiter_phase phase;
+	struct jsl_arbiter_action due; /* the next action of the operation, or 0 */
+	struct jsl_arbiter_action saving;
+
+	bool is_locked, awaits_lock; /* processes other than the holder's may be left */
+	bool is_pause_ordered, is_paused;
+	bool is_touched; /* a trial may have changed the live directory */
+	bool has_index;
+	bool is_cancelled, is_retried; /* of the running task */
+
+	struct jsl_arbiter_transfer {
+		enum jsl_arbiter_operation kind; /* NOTHING: none is open */
+		enum jsl_arbiter_role source;
+		bool is_abandoned, has_ended, has_succeeded;
+	} transfer;
+};
+
+/** @a needs no cleanup, and must not move. */
+void jsl_arbiter_init(struct jsl_arbiter *a, const struct jsl_arbiter_state *state);
+/** Returns false if there is nothing to do. */
+bool jsl_arbiter_next(struct jsl_arbiter *a, struct jsl_arbiter_action *ret);
+void jsl_arbiter_set_view(struct jsl_arbiter *a, const struct jsl_arbiter_view *view);
+
+/* ---- instances ---- */
+
+/** @c is borrowed until jsl_arbiter_drop(). */
+void jsl_arbiter_claim(struct jsl_arbiter *a, struct jsl_arbiter_claim *c);
+/** The instance of @c has started, and could take calls. */
+void jsl_arbiter_ready(struct jsl_arbiter_claim *c);
+/** The candidate @c has been committed as @revision. */
+void jsl_arbiter_adopt(struct jsl_arbiter_claim *c, struct jsl_arbiter_revision revision);
+/** The instance of @c has ended. */
+void jsl_arbiter_drop(struct jsl_arbiter *a, struct jsl_arbiter_claim *c);
+void jsl_arbiter_paused(struct jsl_arbiter *a);
+/** The pause has lasted too long, so the mirror task begins again. */
+void jsl_arbiter_abandon_pause(struct jsl_arbiter *a);
+
+/* ---- transfers. Each gets one FINISH ---- */
+
+/** These return false if another transfer is open. */
+bool jsl_arbiter_export(struct jsl_arbiter *a, enum jsl_arbiter_role source);
+bool jsl_arbiter_import(struct jsl_arbiter *a);
+/** An import that is already switching the directories still succeeds. */
+void jsl_arbiter_abandon_transfer(struct jsl_arbiter *a);
+
+/* ---- the disk ---- */
+
+void jsl_arbiter_unlocked(struct jsl_arbiter *a);
+void jsl_arbiter_saved(struct jsl_arbiter *a);
+void jsl_arbiter_step(struct jsl_arbiter *a, enum jsl_volume_step step);
+void jsl_arbiter_task_ended(struct jsl_arbiter *a, bool has_succeeded);
+
+#endif

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_VOLUMES_ARBITER_INT_H
+#define JSL_VOLUMES_ARBITER_INT_H
+
+/*
+ * The two halves of an arbiter. claims.c decides which instance has the volume, and obeys
+ * the phase of the operation. arbiter.c moves the operations from phase to phase.
+ */
+
+#include "app/volumes/arbiter.h"
+
+/** True if some process may write to the live directory. */
+static inline bool arbiter_has_writer(const struct jsl_arbiter *a)
+{
+	return a->holder != NULL || a->is_locked;
+}
+
+/** True if the writer must stand still in this phase, instead of stopping. */
+static inline bool arbiter_needs_pause(const struct jsl_arbiter *a)
+{
+	if (a->is_cancelled)
+		return false;
+	if (a->phase == JSL_ARBITER_AT_BARRIER)
+		return true;
+	return a->operation == JSL_ARBITER_EXPORT &&
+	       (a->phase == JSL_ARBITER_QUIETING || a->phase == JSL_ARBITER_FINISHING);
+}
+
+/** The waiting claim that should get the next trial, or NULL. */
+struct jsl_arbiter_claim *jsl_arbiter__next_trial(const struct jsl_arbiter *a);
+/** True if the holder on trial has earned its admission. */
+bool jsl_arbiter__has_passed(const struct jsl_arbiter *a);
+/** No trial is possible, because the mirror has failed. */
+void jsl_arbiter__refuse_trials(struct jsl_arbiter *a);
+/** Take the next action for the holder or a refused claim. Returns false without one. */
+bool jsl_arbiter__next_order(struct jsl_arbiter *a, struct jsl_arbiter_action *ret);
+/** Take the next GRANT. Returns false if there is none. */
+bool jsl_arbiter__next_grant(struct jsl_arbiter *a, struct jsl_arbiter_action *ret);
+
+#endif
