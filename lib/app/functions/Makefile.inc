@@ -36,6 +36,7 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool/release/catalog.c \
 	%D%/pool/release/release.h \
 	%D%/pool/release/successors.c \
+	%D%/pool/release/volumes.c \
 	%D%/pool/start/capacity.c \
 	%D%/pool/start/demand.c \
 	%D%/pool/start/priority.c \

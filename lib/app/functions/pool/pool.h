@@ -76,7 +76,7 @@ enum jsl_pool_rejection {
 
 /** The caller embeds this in its own object, and keeps it until the call has ended. */
 struct jsl_pool_call {
-	/* Set by the caller. */
+	/* Set by the caller. With a volume, the pool may choose a newer version (V4). */
 	uint64_t number, revision, rollout;
 	uint32_t part;	  /* this worker's part of max_instances, by the gateway's view */
 	uint32_t wait_ms; /* the start of the version's only instance may take longer */
@@ -118,6 +118,7 @@ enum jsl_pool_stop {
 	JSL_POOL_STOP_EXPIRED,	 /* it has slept for max_sleep_us (W25) */
 	JSL_POOL_STOP_NO_DISK,	 /* its image is evicted, for hibernation_bytes */
 	JSL_POOL_STOP_SLEEPERS,	 /* for max_sleeping, or its key's owner_sleeping */
+	JSL_POOL_STOP_VOLUME,	 /* after jsl_pool_yield_volume() */
 	JSL_POOL_STOP_END,
 };
 
@@ -127,6 +128,7 @@ enum jsl_pool_cut {
 		1,	       /* drain_us has passed, and the instance stops for .stop */
 	JSL_POOL_CUT_REPLACED, /* likewise for replaced_drain_us */
 	JSL_POOL_CUT_WITHDRAWN, /* the version is deleted, or has lost `hosting` */
+	JSL_POOL_CUT_VOLUME,	/* a short time after jsl_pool_yield_volume() */
 };
 
 enum jsl_pool_action_kind {
@@ -401,6 +403,23 @@ void jsl_pool_cannot_hibernate(struct jsl_pool *p, struct jsl_pool_instance *i);
 /** True if @i has outbound traffic in the background, which a sleep would interrupt. */
 bool jsl_pool_is_transferring(const struct jsl_pool *p, uint64_t now_us,
 			      const struct jsl_pool_instance *i);
+
+/* ---- volumes (V2, V4) ---- */
+
+/** The start of @i needs no core until jsl_pool_mounted(). */
+void jsl_pool_await_volume(struct jsl_pool *p, struct jsl_pool_instance *i);
+/**
+ * The starting @i has got its volume, and takes no call before jsl_pool_admit(). Calls
+ * are held meanwhile, so a server that @has_health_path need not survive for some time.
+ */
+void jsl_pool_mounted(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
+		      bool has_health_path);
+void jsl_pool_admit(struct jsl_pool *p, struct jsl_pool_instance *i);
+/** @i has to stop soon, because its volume is needed or cannot be used. */
+void jsl_pool_yield_volume(struct jsl_pool *p, uint64_t now_us,
+			   struct jsl_pool_instance *i);
+/** The cause of the failed starts of the version @number is gone, so end their pause. */
+void jsl_pool_retry(struct jsl_pool *p, uint64_t number);
 
 /* ---- restarts (W28) ---- */
 

@@ -18,6 +18,8 @@ static enum jsl_pool_rejection reason_to_reject(const struct jsl_pool *p, uint64
 						const struct jsl_pool_version *v,
 						const struct jsl_pool_call *c)
 {
+	if (v->settings.volume != 0 && !v->settings.current)
+		return 0; /* V4: the next plan gives @c to the newest version */
 	if (c->ready_only && pool_healthy(v) == 0 && !v->gone)
 		return jsl_pool__adoptable(p, c->rollout) > 0 ? 0 : JSL_POOL_NOT_READY;
 	if (!pool_has_code_for(v, c))
@@ -128,6 +130,19 @@ static bool awaits_first_start(uint64_t now_us, const struct jsl_pool_version *v
 	return false;
 }
 
+/* V4. True if the ready instance of @v only waits for its admission. */
+static bool awaits_admission(uint64_t now_us, const struct jsl_pool_version *v,
+			     const struct jsl_pool_call *c)
+{
+	if (v->settings.volume == 0 ||
+	    now_us > pool_deadline_of(c) + pool_longest_start(v))
+		return false;
+	jsl_list_foreach (it, &v->instances)
+		if (pool_instance_of(it)->state == POOL_SERVING)
+			return pool_instance_of(it)->is_withheld;
+	return false;
+}
+
 /* Why @c waits no longer, or 0. @place counts the calls before it. */
 static enum jsl_pool_rejection reason_to_expire(uint64_t now_us,
 						const struct jsl_pool_version *v,
@@ -140,6 +155,8 @@ static enum jsl_pool_rejection reason_to_expire(uint64_t now_us,
 	bool has_code = pool_has_code_for(v, c);
 
 	if (has_code && instance < starting && awaits_first_start(now_us, v, c))
+		return 0;
+	if (awaits_admission(now_us, v, c))
 		return 0;
 	if (now_us > pool_deadline_of(c))
 		return JSL_POOL_WAITED;

@@ -12,8 +12,8 @@
 #include "base/rule.h"
 #include "base/util.h"
 
-static void set_deadline(struct jsl_pool_instance *i, uint64_t at_us,
-			 enum jsl_pool_cut why)
+void jsl_pool__set_deadline(struct jsl_pool_instance *i, uint64_t at_us,
+			    enum jsl_pool_cut why)
 {
 	if (at_us >= i->cut_us)
 		return;
@@ -27,8 +27,8 @@ void jsl_pool__set_replaced_deadline(const struct jsl_pool *p,
 				     struct jsl_pool_instance *i, uint64_t from_us)
 {
 	if (JSL_RULE(W20_REPLACED))
-		set_deadline(i, from_us + p->opts.replaced_drain_us,
-			     JSL_POOL_CUT_REPLACED);
+		jsl_pool__set_deadline(i, from_us + p->opts.replaced_drain_us,
+				       JSL_POOL_CUT_REPLACED);
 }
 
 void jsl_pool__clear_replaced_deadline(struct jsl_pool_instance *i)
@@ -49,7 +49,7 @@ void jsl_pool__describe_streams(const struct jsl_pool *p, uint64_t now_us,
 		if (i->streams == 0)
 			continue;
 		if (loses_hosting && JSL_RULE(W20_HOSTING))
-			set_deadline(i, now_us, JSL_POOL_CUT_WITHDRAWN);
+			jsl_pool__set_deadline(i, now_us, JSL_POOL_CUT_WITHDRAWN);
 		else if (s->current)
 			jsl_pool__clear_replaced_deadline(i);
 		else if (v->settings.current)
@@ -65,13 +65,14 @@ static void set_drain_deadline(const struct jsl_pool *p, uint64_t now_us,
 	    p->extra.bytes <= p->opts.reserve_bytes)
 		jsl_pool__set_replaced_deadline(p, i, now_us);
 	else
-		set_deadline(i, now_us + p->opts.drain_us, JSL_POOL_CUT_DRAIN);
+		jsl_pool__set_deadline(i, now_us + p->opts.drain_us, JSL_POOL_CUT_DRAIN);
 }
 
 void jsl_pool_end_drain(struct jsl_pool *p, uint64_t now_us)
 {
 	jsl_list_foreach (it, &p->running)
-		set_deadline(pool_call_of(it)->instance, now_us, JSL_POOL_CUT_DRAIN);
+		jsl_pool__set_deadline(pool_call_of(it)->instance, now_us,
+				       JSL_POOL_CUT_DRAIN);
 	pool_plan_at(p, now_us);
 }
 
@@ -116,7 +117,7 @@ void jsl_pool__review_streams(struct jsl_pool *p, uint64_t now_us,
 		struct jsl_pool_instance *i = pool_instance_of(it);
 
 		if (v->gone && JSL_RULE(W20_DELETED))
-			set_deadline(i, now_us, JSL_POOL_CUT_WITHDRAWN);
+			jsl_pool__set_deadline(i, now_us, JSL_POOL_CUT_WITHDRAWN);
 		else if (i->state == POOL_DRAINING && JSL_RULE(W20_DEADLINE))
 			set_drain_deadline(p, now_us, i);
 		if (i->streams == 0 || i->is_cut || i->cut_us == UINT64_MAX)

@@ -21,6 +21,9 @@ void jsl_pool__expire(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_versi
 /* deadlines.c */
 /** Take the next action that closes streams. Returns false if there is none. */
 bool jsl_pool__next_cut(struct jsl_pool *p, struct jsl_pool_action *ret);
+/** The streams of @i end at @at_us at the latest. */
+void jsl_pool__set_deadline(struct jsl_pool_instance *i, uint64_t at_us,
+			    enum jsl_pool_cut why);
 /** The streams of @i end replaced_drain_us after @from_us at the latest. */
 void jsl_pool__set_replaced_deadline(const struct jsl_pool *p,
 				     struct jsl_pool_instance *i, uint64_t from_us);

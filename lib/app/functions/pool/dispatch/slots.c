@@ -11,7 +11,7 @@ bool jsl_pool__takes_calls(const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
 
-	if (i->state != POOL_SERVING)
+	if (i->state != POOL_SERVING || i->is_withheld)
 		return false;
 	if (!(i->unhealthy || i->degraded) || !JSL_RULE(W15_AVOID))
 		return true;

@@ -279,6 +279,9 @@ static void adopt(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *
 
 	if (old != NULL && JSL_RULE(W9_LAG))
 		relieve(now_us, old, from);
+	/* V2. These only wait for the volume, in case the candidate fails. */
+	if (to->settings.volume != 0)
+		jsl_pool__retire_all(p, to, JSL_POOL_STOP_REPLACED);
 	jsl_pool__load(p, to, &from->settings);
 	move_instances(p, now_us, from, to);
 	if (to->in_condition[POOL_GOOD] > 0)

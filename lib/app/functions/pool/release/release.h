@@ -40,4 +40,8 @@ void jsl_pool__take_over(struct jsl_pool *p, uint64_t now_us,
 /** No successor fits beside the instances of @v. Returns true if one stops first. */
 bool jsl_pool__stop_first(struct jsl_pool *p, struct jsl_pool_version *v);
 
+/* volumes.c */
+/** If @v has a volume and is not the version that may use it, pass its calls on. */
+void jsl_pool__forward(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v);
+
 #endif

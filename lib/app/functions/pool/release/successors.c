@@ -13,6 +13,9 @@ void jsl_pool_degraded(struct jsl_pool *p, struct jsl_pool_instance *i)
 {
 	i->degraded = true;
 	jsl_pool__recount(p, i->version);
+	/* V2. A successor could not start beside it. */
+	if (i->version->settings.volume != 0 && i->role != POOL_CANDIDATE)
+		jsl_pool__retire(p, i, JSL_POOL_STOP_UNHEALTHY);
 	pool_plan_at(p, 0);
 }
 
@@ -21,6 +24,10 @@ static bool is_worth_replacing(const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
 
+	/* V2. An unhealthy instance may recover, whereas the next one may not even start.
+	 */
+	if (v->settings.volume != 0 && i->revision == v->revision)
+		return false;
 	return i->state == POOL_SERVING && pool_condition_of(i) != POOL_GOOD &&
 	       !i->is_held && (!i->replaced || v->called_revision >= v->revision);
 }

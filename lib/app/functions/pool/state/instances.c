@@ -47,6 +47,27 @@ static void stop_if_drained(struct jsl_pool *p, struct jsl_pool_instance *i)
 	jsl_pool__transition(p, i, POOL_ON_DRAINED);
 }
 
+/* V2. The hooks of a sleeping instance with a volume are worth a wake that fits. */
+static bool may_wake_for_hooks(const struct jsl_pool *p,
+			       const struct jsl_pool_instance *sleeper)
+{
+	uint64_t bytes = sleeper->sleep.awake_bytes;
+
+	if (sleeper->version->settings.volume == 0 || pool_is_eviction(sleeper->stop))
+		return false;
+	jsl_map_foreach (node, &p->versions) {
+		jsl_list_foreach (it, &pool_version_of(node)->instances) {
+			const struct jsl_pool_instance *i = pool_instance_of(it);
+
+			/* An instance that waits for this volume has no JVM yet. */
+			if (i->version->settings.volume !=
+			    sleeper->version->settings.volume)
+				bytes += i->bytes;
+		}
+	}
+	return bytes <= p->opts.memory_bytes + p->opts.reserve_bytes;
+}
+
 void jsl_pool__retire(struct jsl_pool *p, struct jsl_pool_instance *i,
 		      enum jsl_pool_stop why)
 {
@@ -54,6 +75,10 @@ void jsl_pool__retire(struct jsl_pool *p, struct jsl_pool_instance *i,
 		return;
 	i->stop = why;
 	i->discard = i->state == POOL_SLEEPING && JSL_RULE(W25_DISCARD);
+	if (i->discard && may_wake_for_hooks(p, i)) {
+		i->discard = false;
+		i->bytes = i->sleep.awake_bytes;
+	}
 	i->sleep.image_bytes = 0;
 	jsl_pool__transition(p, i, POOL_ON_RETIRE);
 	stop_if_drained(p, i);
