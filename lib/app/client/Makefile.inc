@@ -109,6 +109,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/deployment.c %D%/output/deployment.h \
 	%D%/output/description.c %D%/output/description.h \
 	%D%/output/difference.c %D%/output/difference.h \
+	%D%/output/download.c %D%/output/download.h \
 	%D%/output/junit_xml.c %D%/output/junit_xml.h \
 	%D%/output/live.c %D%/output/live.h \
 	%D%/output/outputs.c %D%/output/outputs.h \
