@@ -83,7 +83,8 @@ _jsl_client() {
 		)
 		;;
 	attack,*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
-	backup,0,*) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
+	volume,1,*) _jsl_words export import resize adopt delete ;;
+	backup,0,* | volume,2,*) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	voters,0,*) _jsl_words add remove ;;
 	help,0,* | ,*) _jsl_words "$commands" ;;
 	esac

@@ -44,13 +44,14 @@ same "commands" "$commands" "$(completed jsl-client '')"
 same "jsl-client --verb" --verbose "$(completed "$client" --verb)"
 
 # described COMMAND: prints the options in its help. init and update refer to the help of deploy,
-# and undeploy has its option in the usage line.
+# and undeploy has its option in the usage line. volume describes --owner with its action.
 described() {
 	"$client" help "$1" | sed -nE 's/^  (-.,|   ) (--[a-z-]+).*/\2/p'
 	case $1 in
 	init) described deploy | grep -vxE -- '--(json|retry|watch)' ;;
 	update) described deploy | grep -vx -- --watch ;;
 	undeploy) "$client" help undeploy | head -n 1 | grep -oE -- '--[a-z-]+' ;;
+	volume) echo --owner ;;
 	esac
 }
 
@@ -92,6 +93,8 @@ same "run" "$(printf '%s\n' Hello.java src)" "$(completed jsl-client run '')"
 same "run's --jdk" --jdk "$(completed jsl-client run Hello.java --jd)"
 same "arguments" notes.txt "$(completed jsl-client run Hello.java -- n)"
 same "voters" "$(printf '%s\n' add remove)" "$(completed jsl-client voters '')"
+same "volume" export "$(completed jsl-client volume f e)"
+same "import" notes.txt "$(completed jsl-client volume f import n)"
 same "attack" src "$(completed jsl-client attack '')"
 same "help" undeploy "$(completed jsl-client help un)"
 same "mcp" mcp "$(completed jsl-client m)"

@@ -15,6 +15,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/api/keys.c %D%/api/keys.h \
 	%D%/api/request.c %D%/api/request.h \
 	%D%/api/upload.c %D%/api/upload.h \
+	%D%/api/volumes.c %D%/api/volumes.h \
 	%D%/attack/attack.c %D%/attack/attack.h \
 	%D%/attack/hostile_case.c %D%/attack/hostile_case.h \
 	%D%/attack/hostile_handler.c %D%/attack/hostile_handler.h \
@@ -48,6 +49,8 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
 	%D%/commands/undeploy.c \
+	%D%/commands/volume_archive.c %D%/commands/volume_archive.h \
+	%D%/commands/volumes.c \
 	%D%/commands/voters.c \
 	%D%/commands/watch.c \
 	%D%/commands/watch_files.c %D%/commands/watch_files.h \
@@ -120,6 +123,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/show.c %D%/output/show.h \
 	%D%/output/table.c %D%/output/table.h \
 	%D%/output/task.c %D%/output/task.h \
+	%D%/output/volume.c %D%/output/volume.h \
 	%D%/project/build_tool.c %D%/project/build_tool.h \
 	%D%/project/fields.c %D%/project/fields.h \
 	%D%/project/file.c %D%/project/file.h \

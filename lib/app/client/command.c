@@ -33,9 +33,10 @@
 #define JOB                                                                     \
 	(PROGRAM | CLIENT_GRADING | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT | \
 	 CLIENT_RETRIES | CLIENT_REPORT)
-#define DEPLOYMENT                                                                 \
-	(PROGRAM | CLIENT_GRADING | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT | \
-	 CLIENT_RETRIES | CLIENT_ENV_FILE | CLIENT_APPLICATION_LIMITS | CLIENT_FORCE)
+#define DEPLOYMENT                                                                     \
+	(PROGRAM | CLIENT_GRADING | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT |     \
+	 CLIENT_RETRIES | CLIENT_ENV_FILE | CLIENT_APPLICATION_LIMITS | CLIENT_FORCE | \
+	 CLIENT_OWNER)
 
 enum topic { RUN, DEPLOY, INSPECT, ACCESS, OPERATE };
 
@@ -182,7 +183,7 @@ static const struct command {
 	 "Delete a function with all its versions and settings. For a task, this also\n"
 	 "deletes the students' results and submitted sources, so on a terminal the\n"
 	 "command asks first, unless you pass --force. To close a task and keep its\n"
-	 "results, use update --deadline instead.",
+	 "results, use update --deadline instead. A volume is kept (see volume --help).",
 	 .topic = DEPLOY, .summary = "Delete a function",
 	 .example = "undeploy shop"},
 	{"call", client_call, 1, 2, 0, CLIENT_CALL,
@@ -216,6 +217,28 @@ static const struct command {
 	 "Let NAME@ALIAS stand for a version, or print one alias or all.",
 	 .topic = DEPLOY, .summary = "Give a name to a version of a function",
 	 .example = "alias shop prod 3"},
+	{"volumes", client_volumes, 0, 0, 0, READS,
+	 "", "volumes takes no arguments; volume NAME describes one volume",
+	 "List the volumes, with their state, use and worker. A function gets a volume,\n"
+	 "which is a directory that keeps its files, with deploy --volume PATH.",
+	 .topic = DEPLOY, .summary = "List the persistent volumes",
+	 .example = "volumes --json"},
+	{"volume", client_volume, 1, 3, 0, READS | CLIENT_DATA | CLIENT_YES | CLIENT_OWNER,
+	 " NAME [ACTION]",
+	 "volume takes a name and an action at most, as in: volume shop export shop.tar.gz",
+	 "Describe the volume of the function NAME, or apply an ACTION to it:\n"
+	 "  export FILE  Save the data as a tar archive. A FILE that ends with .tar.gz,\n"
+	 "               .tgz or .tar.zst is compressed, and - is standard output.\n"
+	 "  import FILE  Replace all data with a tar archive, which may be compressed.\n"
+	 "               This stops the running instance. - is standard input.\n"
+	 "  resize MB    Change the size limit.\n"
+	 "  adopt        Register an unclaimed volume after a restore of the cluster. It\n"
+	 "               goes to the administrators, or with --owner KEY to an API key.\n"
+	 "  delete       Delete the volume and its data, after undeploy.\n"
+	 "import and delete ask first. In a script, they need --yes.",
+	 .topic = DEPLOY, .summary = "Describe, export, import, resize or delete a volume",
+	 .example = "volume shop export shop.tar.gz\n"
+		    "tar -C data -c . | jsl-client volume shop import - --yes"},
 	{"instances", client_instances, 1, 1, 0, READS,
 	 " NAME[@VERSION]", "instances takes the name of one function",
 	 "List the instances of a function, with their state, age, memory and calls.",
@@ -384,12 +407,14 @@ static int refuse_option(const struct command *command, const char *option)
 
 /*
  * init and update refer to the help of deploy for its long list of options. The help of
- * undeploy describes its own meaning of --force.
+ * undeploy describes its own meaning of --force, and that of volume its own of --owner.
  */
 static uint64_t described_groups(const struct command *command)
 {
 	if (command->run == client_init || command->run == client_undeploy)
 		return 0;
+	if (command->run == client_volume)
+		return command->groups & ~CLIENT_OWNER;
 	return command->run == client_update ? CLIENT_UPDATE : command->groups;
 }
 

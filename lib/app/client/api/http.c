@@ -183,12 +183,17 @@ static size_t on_read(char *data, size_t size, size_t n, void *arg)
 	return (size_t)len;
 }
 
-/* For a large file libcurl sends "Expect: 100-continue", so a refusal comes first. */
+/*
+ * For a large file libcurl sends "Expect: 100-continue", so a refusal comes first. It
+ * sends a body of unknown size in chunks.
+ */
 static int set_range(struct transfer *t)
 {
+	uint64_t size = t->req->range->size;
+
 	curl_easy_setopt(t->curl, CURLOPT_POST, 1L);
 	curl_easy_setopt(t->curl, CURLOPT_POSTFIELDSIZE_LARGE,
-			 (curl_off_t)t->req->range->size);
+			 size == CLIENT_RANGE_TO_END ? -1 : (curl_off_t)size);
 	curl_easy_setopt(t->curl, CURLOPT_READFUNCTION, on_read);
 	curl_easy_setopt(t->curl, CURLOPT_READDATA, t);
 	return add_header(t, "Content-Type: ", t->req->content_type);

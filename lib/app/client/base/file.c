@@ -152,11 +152,20 @@ void client_complain_of_temp(int err)
 			jsl_strerror(err));
 }
 
+static ssize_t read_next(int fd, char *ret_data, size_t max)
+{
+	ssize_t n = TEMP_FAILURE_RETRY(read(fd, ret_data, max));
+
+	return n < 0 ? -errno : n;
+}
+
 ssize_t client_range_read(struct client_range range, uint64_t at, char *ret_data,
 			  size_t max)
 {
 	size_t len = jsl_min(max, range.size - at), done = 0;
 
+	if (range.size == CLIENT_RANGE_TO_END)
+		return read_next(range.fd, ret_data, max);
 	while (done < len) {
 		ssize_t n = pread(range.fd, ret_data + done, len - done,
 				  (off_t)(range.offset + at + done));

@@ -50,6 +50,9 @@ int client_file_close(FILE *file);
 const char *client_temp_dir(void);
 void client_complain_of_temp(int err);
 
+/** The size of a range that is read once, in order and up to its end, such as a pipe. */
+#define CLIENT_RANGE_TO_END UINT64_MAX
+
 /** A part of a regular file. The descriptor is borrowed. */
 struct client_range {
 	int fd;
@@ -57,7 +60,7 @@ struct client_range {
 };
 
 /**
- * Read @max bytes of @range from @at on, or fewer at its end.
+ * Read @max bytes of @range from @at on, or fewer at its end or from a pipe.
  *
  * Returns their number; -ENODATA if the file has shrunk; -errno.
  */

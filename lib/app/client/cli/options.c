@@ -115,6 +115,11 @@ static const struct row {
 	 .help = "restore a default, as in: --reset memory-mb"},
 	{CLIENT_UPDATE, "remove-env", TEXTS, "VAR", .help = "remove an environment variable"},
 	{CLIENT_DELETE, "delete", FLAG, .help = "remove the named variables, the schedule or the alias"},
+	{CLIENT_DATA, "data", TEXT, "DATA", .words = "live|discarded|replaced",
+	 .help = "what to export: live, discarded (by the last failed release) or "
+		 "replaced (by the last import)",
+	 .usual = "live"},
+	{CLIENT_YES, "yes", FLAG, .help = "import or delete without asking"},
 	{CLIENT_QUOTA, "new-secret", FLAG,
 	 .help = "replace only the key's secret"},
 	{CLIENT_CLASS | CLIENT_RESULTS, "from", BYTES, "FILE",

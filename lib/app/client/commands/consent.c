@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Confirms the surprising effects of a project file; see consent.h. */
+/* Confirms surprising effects; see consent.h. */
 
 #include "config.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "app/client/api/request.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/commands/consent.h"
+#include "app/client/output/volume.h"
 #include "base/cleanup.h"
 
 /* The function and owner that were accepted last, so that --watch asks only once. */
@@ -85,4 +87,24 @@ bool client_consent_to_project(const struct client *c,
 	free(accepted_target);
 	accepted_target = target_of(function);
 	return true;
+}
+
+int client_consent_to_loss(const struct client_line *line, const json_t *volume,
+			   const char *effect)
+{
+	const char *name = client_string(volume, "name", "");
+	jsl_autofree char *summary = client_volume_summary(volume);
+
+	if (client_option(line, "yes") != NULL)
+		return 0;
+	if (!client_is_interactive()) {
+		client_complain("%s all data of the volume %s; add --yes to confirm that",
+				effect, name);
+		return CLIENT_EXIT_USAGE;
+	}
+	client_complain("%s all data of the volume %s (%s)", effect, name, summary);
+	if (client_confirm("Continue?"))
+		return 0;
+	client_complain("%s is unchanged", name);
+	return EXIT_FAILURE;
 }

@@ -41,6 +41,17 @@ static bool confirm_loss(const char *name, const char *loss)
 	return false;
 }
 
+static void print_kept_volume(const struct client *c, const char *name)
+{
+	jsl_autofree char *path = client_path("/volumes/", name, "");
+	json_auto_t *volume = client_try_get(c, path);
+
+	if (json_object_get(volume, "id") != NULL)
+		client_complain("the volume of %s is kept for its next deployment; to "
+				"delete the data too, run: jsl-client volume %s delete",
+				name, name);
+}
+
 static int undeploy(const struct client *c, const char *name, bool asks)
 {
 	jsl_autofree char *path =
@@ -61,6 +72,8 @@ static int undeploy(const struct client *c, const char *name, bool asks)
 	r = client_delete(c, "/functions/", name);
 	if (r == 0 && loss != NULL)
 		client_complain("deleted %s with %s", name, loss);
+	else if (r == 0)
+		print_kept_volume(c, name);
 	return r;
 }
 

@@ -13,6 +13,7 @@
 #include "app/client/base/print.h"
 #include "app/client/output/deployment.h"
 #include "app/client/output/description.h"
+#include "app/client/output/volume.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 
@@ -22,12 +23,13 @@
 static bool is_setting(const char *field)
 {
 	static const char *const others[] = {
-		"source",   "sources",	       "stdin",	   "stdin_base64",
-		"expected", "expected_base64", "samples",  "archive",
-		"name",	    "version",	       "versions", "created",
-		"key",	    "key_deleted",     "kind",	   "path",
-		"host",	    "counts",	       "problems", "request",
-		"limits",   "statement",       "deadline", "closed"};
+		"source",	"sources",	   "stdin",    "stdin_base64",
+		"expected",	"expected_base64", "samples",  "archive",
+		"name",		"version",	   "versions", "created",
+		"key",		"key_deleted",	   "kind",     "path",
+		"host",		"counts",	   "problems", "request",
+		"limits",	"statement",	   "deadline", "closed",
+		"volume_status"};
 
 	for (size_t i = 0; i < JSL_COUNT(others); i++)
 		if (strcmp(field, others[i]) == 0)
@@ -91,6 +93,15 @@ static void print_urls(const struct client *c, const json_t *function)
 	print_setting("url", urls);
 }
 
+static void print_volume(const json_t *volume)
+{
+	jsl_autofree char *summary = client_volume_summary(volume);
+	json_auto_t *text = json_string(summary);
+
+	if (json_is_object(volume))
+		print_line("volume_status", text, "");
+}
+
 void client_description_print(const struct client *c, json_t *function,
 			      json_t *default_limits)
 {
@@ -108,6 +119,7 @@ void client_description_print(const struct client *c, json_t *function,
 		if (is_setting(name))
 			print_setting(name, value);
 	}
+	print_volume(json_object_get(function, "volume_status"));
 	json_object_foreach(default_limits, name, value)
 	{
 		if (json_object_get(settings, name) == NULL)

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Requests about volumes; see volumes.h. */
+
+#include "config.h"
+
+#include "app/client/api/request.h"
+#include "app/client/api/volumes.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "base/cleanup.h"
+
+static json_t *get(const struct client *c, const char *path, const char *subject,
+		   const char *field)
+{
+	client_autoreply struct client_reply reply = {0};
+	struct client_retry retry = {0};
+
+	client_send(c, (struct client_request){.path = path}, NULL, &retry, &reply);
+	if (reply.status != 404)
+		return client_answer(c, &reply, subject, field);
+	(void)client_problem_since(c, &reply, subject, "0.5, which has volumes");
+	return NULL;
+}
+
+json_t *client_volumes_get(const struct client *c)
+{
+	return get(c, "/volumes", "volumes", "volumes");
+}
+
+json_t *client_volume_get(const struct client *c, const char *name)
+{
+	jsl_autofree char *path = client_path("/volumes/", name, "");
+
+	return path != NULL ? get(c, path, name, "id") : NULL;
+}
+
+char *client_volume_path(const json_t *volume, const char *rest)
+{
+	jsl_autofree char *id = client_escape(client_string(volume, "id", ""));
+
+	return client_format("/volumes/%s%s", id, rest);
+}

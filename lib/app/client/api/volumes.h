@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_API_VOLUMES_H
+#define JSL_CLIENT_API_VOLUMES_H
+
+/*
+ * Requests about volumes. A command first fetches the description of a volume by its
+ * name, and then uses the ID, so that it changes only the volume that the user has
+ * confirmed.
+ */
+
+#include "app/client/base/client.h"
+
+/** The description (given) of all volumes. NULL after an error message. */
+json_t *client_volumes_get(const struct client *c);
+
+/** Likewise of the volume whose name or ID is @name. */
+json_t *client_volume_get(const struct client *c, const char *name);
+
+/** The path of the described @volume, and then @rest (given). */
+char *client_volume_path(const json_t *volume, const char *rest);
+
+#endif

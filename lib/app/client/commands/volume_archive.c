@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The export and import of a volume. Both stream a tar archive, which the worker writes
+ * or reads. The worker may be silent for as long as it takes to copy or sync the data, so
+ * only TCP's probes detect a lost gateway. An export is retried only before its first
+ * byte. An import is never retried, because a pipe cannot be read again, and because a
+ * second import would discard the data that the first one has replaced.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "app/client/api/request.h"
+#include "app/client/api/volumes.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/commands/consent.h"
+#include "app/client/commands/volume_archive.h"
+#include "app/client/output/download.h"
+#include "app/client/output/volume.h"
+#include "base/cleanup.h"
+#include "base/util.h"
+
+#define MB (1u << 20)
+
+struct transfer {
+	const char *verb; /* for the progress line; NULL if there is none */
+	int fd;		  /* that an export writes to */
+	uint64_t bytes;	  /* so far */
+	int err;	  /* of a write */
+};
+
+static struct transfer transfer_init(const char *verb, int fd)
+{
+	return (struct transfer){.verb = isatty(STDERR_FILENO) == 1 ? verb : NULL,
+				 .fd = fd};
+}
+
+/* The line is erased at the end of each attempt, before any message. */
+static void on_progress(void *arg, uint64_t bytes, bool has_ended)
+{
+	struct transfer *t = arg;
+
+	if (has_ended) {
+		if (t->verb != NULL && t->bytes >= MB)
+			fputs("\r\033[K", stderr);
+		return;
+	}
+	if (t->verb != NULL && bytes / MB != t->bytes / MB)
+		fprintf(stderr, "\r%s: %llu MB", t->verb,
+			(unsigned long long)(bytes / MB));
+	t->bytes = bytes;
+}
+
+/* ---- export ---- */
+
+/* NULL if the name @file promises a format that an export cannot have. */
+static const char *compression_of(const char *file)
+{
+	static const struct {
+		const char *suffix, *compression;
+	} formats[] = {
+		{".gz", "gzip"}, {".tgz", "gzip"}, {".zst", "zstd"}, {".tzst", "zstd"},
+		{".7z", NULL},	 {".bz2", NULL},   {".lz4", NULL},   {".tbz2", NULL},
+		{".txz", NULL},	 {".xz", NULL},	   {".zip", NULL},
+	};
+
+	for (size_t i = 0; i < JSL_COUNT(formats); i++)
+		if (client_has_suffix(file, formats[i].suffix))
+			return formats[i].compression;
+	return "none";
+}
+
+static int open_target(struct client_download *d)
+{
+	if (compression_of(d->name) == NULL) {
+		client_complain("%s: an export is a tar archive; end the name with .tar, "
+				".tar.gz or .tar.zst",
+				d->name);
+		return CLIENT_EXIT_USAGE;
+	}
+	if (strcmp(d->name, "-") != 0)
+		return client_download_open(d);
+	d->name = "standard output";
+	if (isatty(STDOUT_FILENO) != 1)
+		return 0;
+	client_complain("an archive is binary: redirect standard output, or name a file");
+	return CLIENT_EXIT_USAGE;
+}
+
+static int take(void *arg, const char *data, size_t len)
+{
+	struct transfer *t = arg;
+
+	t->err = client_write_all(t->fd, data, len);
+	on_progress(t, t->bytes + len, false);
+	return t->err;
+}
+
+static int receive(const struct client *c, const char *name, const char *path,
+		   const struct client_download *d, struct transfer *t)
+{
+	const struct client_request req = {.path = path,
+					   .sink = take,
+					   .progress = on_progress,
+					   .arg = t,
+					   .stream = true,
+					   .timeout_s = CLIENT_RUN_TIMEOUT_S};
+	struct client_retry retry = {.reached = true};
+
+	for (;;) {
+		client_autoreply struct client_reply reply = {0};
+
+		(void)client_fetch(c, &req, &reply);
+		if (t->err != 0)
+			return client_download_complain(d, t->err);
+		if (reply.status == 200 && t->bytes > 0)
+			return 0;
+		if (t->bytes > 0) {
+			client_complain("%s: the export was cut off (%s); %s", name,
+					reply.error,
+					d->path != NULL ? "no archive was written"
+							: "discard the output");
+			return CLIENT_EXIT_CLUSTER;
+		}
+		if (!client_retry(c, &retry, &reply))
+			return client_problem(c, &reply, name);
+	}
+}
+
+int client_volume_export(const struct client *c, const struct client_line *line)
+{
+	const char *name = line->words[1], *file = line->words[3];
+	__attribute__((cleanup(client_download_deinit))) struct client_download d = {
+		.kind = "archive", .name = file, .fd = -1};
+	json_auto_t *compression = json_string(compression_of(file));
+	json_auto_t *volume = NULL;
+	jsl_autofree char *path = NULL;
+	struct transfer t;
+	int code;
+
+	if (open_target(&d) != 0)
+		return CLIENT_EXIT_USAGE;
+	volume = client_volume_get(c, name);
+	if (volume == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	path = client_volume_path(volume, "/export");
+	client_add_parameter(&path, "compression", compression);
+	client_add_parameter(&path, "data", client_option(line, "data"));
+	/* In a pipeline, other programs share the terminal. */
+	t = d.path != NULL ? transfer_init("exporting", d.fd)
+			   : transfer_init(NULL, STDOUT_FILENO);
+	code = receive(c, name, path, &d, &t);
+	if (code != 0 || d.path == NULL)
+		return code;
+	if (client_download_commit(&d, "") != 0)
+		return CLIENT_EXIT_CLUSTER;
+	client_complain("exported %s to %s (%.1f MB)", name, file, (double)t.bytes / MB);
+	return 0;
+}
+
+/* ---- import ---- */
+
+static int check_source(const char *name, const char *file)
+{
+	if (strcmp(file, "-") == 0) {
+		if (isatty(STDIN_FILENO) != 1)
+			return 0;
+		client_complain("standard input is a terminal: pipe a tar archive into "
+				"the command, or name a file");
+	} else if (client_is_directory(file)) {
+		client_complain("%s is a directory; to import its contents, run: tar -C "
+				"%s -c . | jsl-client volume %s import - --yes",
+				file, file, name);
+	} else if (client_is_archive(file)) {
+		client_complain(
+			"%s is a zip file, but import needs a tar archive; unpack "
+			"it into a directory DIR, and run: tar -C DIR -c . | "
+			"jsl-client volume %s import - --yes",
+			file, name);
+	} else {
+		return 0;
+	}
+	return CLIENT_EXIT_USAGE;
+}
+
+/* Returns 0, or CLIENT_EXIT_USAGE after a message. The descriptor is given in any case.
+ */
+static int open_source(const char *file, struct client_range *range)
+{
+	struct stat st;
+
+	range->fd = strcmp(file, "-") == 0 ? fcntl(STDIN_FILENO, F_DUPFD_CLOEXEC, 0)
+					   : open(file, O_RDONLY | O_CLOEXEC);
+	if (range->fd < 0 || fstat(range->fd, &st) != 0) {
+		client_complain("%s: %s", client_input_name(file), jsl_strerror(-errno));
+		return CLIENT_EXIT_USAGE;
+	}
+	range->size = S_ISREG(st.st_mode) && lseek(range->fd, 0, SEEK_CUR) == 0
+			      ? (uint64_t)st.st_size
+			      : CLIENT_RANGE_TO_END;
+	return 0;
+}
+
+static int print_import(const struct client *c, const char *name,
+			const struct client_reply *reply)
+{
+	json_auto_t *result = client_answer(c, reply, name, "bytes");
+	jsl_autofree char *amount = client_volume_amount(
+		json_object_get(result, "bytes"), json_object_get(result, "files"));
+
+	if (client_in_doubt(reply) && !reply->is_final)
+		client_complain("before you try again, check whether the import has "
+				"replaced the data: jsl-client volume %s",
+				name);
+	if (result == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	if (c->json) {
+		client_print_json(c, result);
+		return client_flush();
+	}
+	client_complain("imported %s into %s; until the next import, you can save the "
+			"earlier data with: jsl-client volume %s export FILE --data "
+			"replaced",
+			amount, name, name);
+	return 0;
+}
+
+static int send_archive(const struct client *c, const struct client_line *line,
+			const struct client_range *range)
+{
+	const char *name = line->words[1];
+	client_autoreply struct client_reply reply = {0};
+	json_auto_t *volume = client_volume_get(c, name);
+	jsl_autofree char *path = client_volume_path(volume, "/import");
+	struct transfer t = transfer_init("importing", -1);
+	const struct client_request req = {.method = "PUT",
+					   .path = path,
+					   .content_type = "application/x-tar",
+					   .range = range,
+					   .progress = on_progress,
+					   .arg = &t,
+					   .stream = true,
+					   .timeout_s = CLIENT_RUN_TIMEOUT_S};
+	int code;
+
+	if (volume == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	code = client_consent_to_loss(line, volume, "an import replaces");
+	if (code != 0)
+		return code;
+	client_send(c, req, NULL, NULL, &reply);
+	return print_import(c, name, &reply);
+}
+
+int client_volume_import(const struct client *c, const struct client_line *line)
+{
+	struct client_range range = {.fd = -1};
+	int code = check_source(line->words[1], line->words[3]);
+
+	if (code == 0)
+		code = open_source(line->words[3], &range);
+	if (code == 0)
+		code = send_archive(c, line, &range);
+	if (range.fd >= 0)
+		close(range.fd);
+	return code;
+}

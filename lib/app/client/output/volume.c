@@ -1,0 +1,161 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The descriptions of volumes; see volume.h. */
+
+#include "config.h"
+
+#include <string.h>
+
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/output/table.h"
+#include "app/client/output/volume.h"
+#include "base/cleanup.h"
+
+#define MB	     1048576.0
+#define NAME_COLUMNS 10
+
+static const struct client_table volume_table = {
+	.columns = {
+		{"NAME", "name", CLIENT_CELL_PLAIN, 0},
+		{"STATE", "state", CLIENT_CELL_PLAIN, 0},
+		{"USED_MB", "used_mb", CLIENT_CELL_PLAIN, 0},
+		{"SIZE_MB", "volume_mb", CLIENT_CELL_PLAIN, 0},
+		{"USE", "use", CLIENT_CELL_PLAIN, 0},
+		{"WORKER", "worker", CLIENT_CELL_PLAIN, 0},
+		{"DEPLOYED", "deployed", CLIENT_CELL_PLAIN, 0},
+		{"OWNER", "owner", CLIENT_CELL_PLAIN, 0},
+		{"ID", "id", CLIENT_CELL_PLAIN, 0},
+		{"PATH", "path", CLIENT_CELL_PLAIN, 0},
+	}};
+
+static double number(const json_t *volume, const char *field)
+{
+	return json_number_value(json_object_get(volume, field));
+}
+
+static bool is_measured(const json_t *volume)
+{
+	return json_is_number(json_object_get(volume, "used_bytes")) &&
+	       number(volume, "volume_mb") > 0;
+}
+
+static double percent_used(const json_t *volume)
+{
+	return 100 * number(volume, "used_bytes") / MB / number(volume, "volume_mb");
+}
+
+char *client_volume_amount(const json_t *bytes, const json_t *files)
+{
+	double n = json_number_value(files);
+
+	return client_format("%.1f MB in %.0f file%s", json_number_value(bytes) / MB, n,
+			     json_integer_value(files) == 1 ? "" : "s");
+}
+
+static char *use_of(const json_t *volume)
+{
+	jsl_autofree char *amount = client_volume_amount(
+		json_object_get(volume, "used_bytes"), json_object_get(volume, "files"));
+
+	if (!is_measured(volume))
+		return client_format("an unknown part of %.0f MB",
+				     number(volume, "volume_mb"));
+	return client_format("%s, %.0f %% of %.0f MB", amount, percent_used(volume),
+			     number(volume, "volume_mb"));
+}
+
+static const char *worker_of(const json_t *volume, char text[CLIENT_ID_MAX])
+{
+	return client_id_text(json_object_get(volume, "worker"), text);
+}
+
+char *client_volume_summary(const json_t *volume)
+{
+	jsl_autofree char *use = use_of(volume);
+	char worker[CLIENT_ID_MAX];
+
+	return client_format("%s on worker %s; uses %s",
+			     client_string(volume, "state", "unknown"),
+			     worker_of(volume, worker), use);
+}
+
+static void print_problem(const json_t *volume)
+{
+	const char *problem = client_string(volume, "problem", NULL);
+
+	if (problem != NULL)
+		client_complain("warning: %s: %s", client_string(volume, "name", ""),
+				problem);
+}
+
+int client_volumes_print(const struct client *c, const json_t *volumes)
+{
+	json_auto_t *rows = json_deep_copy(volumes);
+	struct client_table table = volume_table;
+	int code;
+
+	for (size_t i = 0; !c->json && i < json_array_size(rows); i++) {
+		json_t *row = json_array_get(rows, i);
+
+		if (!is_measured(row))
+			continue;
+		json_object_set_new(row, "used_mb",
+				    json_sprintf("%.1f", number(row, "used_bytes") / MB));
+		json_object_set_new(row, "use",
+				    json_sprintf("%.0f%%", percent_used(row)));
+	}
+	code = client_table_print(c, &table, rows);
+	for (size_t i = 0; !c->json && i < json_array_size(rows); i++)
+		print_problem(json_array_get(rows, i));
+	return code;
+}
+
+/* A @text of NULL omits the line. */
+static void print_line(const char *name, const char *text)
+{
+	if (text == NULL)
+		return;
+	printf("%-*s ", NAME_COLUMNS, name);
+	client_print_inline(text, "\n");
+}
+
+static void print_time(const json_t *volume, const char *field, const char *remark)
+{
+	const char *time = client_string(volume, field, NULL);
+	jsl_autofree char *text = NULL;
+
+	if (time != NULL)
+		text = client_format("%.*sZ%s", CLIENT_DATE_LEN, time, remark);
+	print_line(field, text);
+}
+
+int client_volume_print(const struct client *c, const json_t *volume)
+{
+	jsl_autofree char *use = use_of(volume);
+	jsl_autofree char *copies =
+		client_format("%.1f MB", number(volume, "copy_bytes") / MB);
+	char worker[CLIENT_ID_MAX];
+
+	if (c->json) {
+		client_print_json(c, volume);
+		return client_flush();
+	}
+	print_line("name", client_string(volume, "name", NULL));
+	print_line("id", client_string(volume, "id", NULL));
+	print_line("owner", client_string(volume, "owner", "@admin"));
+	print_line("path", client_string(volume, "path", NULL));
+	print_line("state", client_string(volume, "state", NULL));
+	print_line("worker", worker_of(volume, worker));
+	print_line("deployed",
+		   json_is_true(json_object_get(volume, "deployed")) ? "yes" : "no");
+	print_line("used", use);
+	print_line("copies", number(volume, "copy_bytes") > 0 ? copies : NULL);
+	print_time(volume, "created", "");
+	print_time(volume, "discarded",
+		   ", by a failed release (export --data discarded)");
+	print_time(volume, "replaced", ", by an import (export --data replaced)");
+	if (client_flush() != 0)
+		return CLIENT_EXIT_CLUSTER;
+	print_problem(volume);
+	return 0;
+}
