@@ -63,6 +63,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/init/artifact.c %D%/init/artifact.h \
 	%D%/init/build.c %D%/init/build.h \
 	%D%/init/configuration.c %D%/init/configuration.h \
+	%D%/init/databases.c %D%/init/databases.h \
 	%D%/init/detect.c %D%/init/detect.h \
 	%D%/init/frameworks.h \
 	%D%/init/gradle.c %D%/init/gradle.h \

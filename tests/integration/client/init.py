@@ -285,6 +285,55 @@ class Configuration(Project):
                                  "-Dquarkus.datasource.my-DB.jdbc.validate-on-borrow=true"])
 
 
+class Databases(Project):
+    def advice(self, url: str, *arguments: str) -> str:
+        self.create(built(f"spring.datasource.url={url}\nspring.flyway.url={url}"))
+        self.assertEqual("volume" in self.init(*arguments), "--volume" in arguments)
+        notes = [line for line in self.messages.splitlines() if "volume" in line]
+        self.assertLessEqual(len(notes), 1, notes)
+        self.assertNotIn("secret", self.messages)
+        return "".join(notes)
+
+    def test_a_database_file_gets_its_directory_suggested(self) -> None:
+        for url, directory in [
+            ("jdbc:h2:file:./data/shop;PASSWORD=se/secret", "data"), ("jdbc:h2:./a/b/shop", "a/b"),
+            ("jdbc:h2:split:nio:/var/db/shop", "/var/db"), ("r2dbc:h2:file:///./db/shop", "db"),
+            ("jdbc:sqlite:db/shop.db?password=secret", "db"), ("jdbc:sqlite:file:///db/a", "/db"),
+            ("jdbc:derby:db/shop;create=true", "db"), ("jdbc:hsqldb:file:db/shop", "db"),
+            ("jdbc:duckdb:/db/a", "/db"), ("${DB:jdbc:h2:file:./db/shop}", "db"),
+        ]:
+            self.assertIn(f'it, add "volume": "{directory}"', self.advice(url), url)
+        self.assertIn("to its directory", self.advice("jdbc:h2:file:${DIR:.}/shop"))
+
+    def test_a_file_without_a_suitable_directory_has_to_move(self) -> None:
+        for url in ["jdbc:h2:./shop", "jdbc:sqlite:shop", "jdbc:h2:~/shop", "jdbc:derby:shop",
+                    "jdbc:h2:/tmp/shop", "jdbc:sqlite:../shop", "jdbc:sqlite:/shop"]:
+            self.assertIn('to ./data/shop, and add "volume": "data"', self.advice(url), url)
+
+    def test_memory_and_servers_need_no_volume(self) -> None:
+        for url in ["h2:mem:shop", "h2:mem:${NAME}", "h2:tcp://db/./data/shop", "sqlite:",
+                    "sqlite::memory:", "sqlite:file:a?mode=memory", "sqlite::resource:db/a",
+                    "derby:memory:a", "derby://db/shop", "hsqldb:mem:a", "hsqldb:hsql://db/a",
+                    "duckdb:", "postgresql://db/shop"]:
+            self.assertEqual(self.advice(f"jdbc:{url}"), "", url)
+
+    def test_a_chosen_volume_must_contain_the_file(self) -> None:
+        self.assertEqual(self.advice("jdbc:h2:./data/h2/shop", "--volume", "./data/"), "")
+        for url in "jdbc:h2:./database/shop", "jdbc:h2:./shop":
+            self.assertIn("outside the volume", self.advice(url, "--volume", "data"))
+
+    def test_only_the_production_database_of_quarkus_counts(self) -> None:
+        key, file = "quarkus.datasource.jdbc.url", "jdbc:h2:./db/shop"
+        for text, is_file in [(f"%prod.{key}={file}", True), (f"%dev.{key}={file}", False),
+                              (f"{key}={file}\n%prod.{key}=jdbc:postgresql://db/a", False)]:
+            self.expect({"pom.xml": pom("quarkus-rest"), PROPERTIES: text})
+            self.assertEqual('"volume": "db"' in self.messages, is_file, text)
+
+    def test_a_script_names_its_database_in_the_code(self) -> None:
+        self.expect({"A.java": 'class A { String url = "jdbc:sqlite:db/a.db"; }'})
+        self.assertIn('"volume": "db"', self.messages)
+
+
 class Frameworks(Project):
     def test_a_web_application_is_public_and_init_says_so(self) -> None:
         self.expect({"pom.xml": pom(WEB), PROPERTIES: "server.port=9000"}, **SERVER, port=None)

@@ -13,6 +13,7 @@
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/init/artifact.h"
+#include "app/client/init/databases.h"
 #include "app/client/init/detect.h"
 #include "app/client/init/frameworks.h"
 #include "app/client/init/gradle.h"
@@ -159,6 +160,7 @@ static int plan_build(struct client_plan *p, const char *file)
 	if (p->kind == NULL)
 		return refuse_unknown(p, &b);
 	advise_on_network(p, &b);
+	client_plan_configured_databases(p, b.properties);
 	advise_on_build(p, &b);
 	return 0;
 }
@@ -218,6 +220,7 @@ static int plan_script(struct client_plan *p, json_t *sources)
 	json_object_foreach(sources, path, code)
 	{
 		declare_dependencies(&b, path);
+		client_plan_coded_databases(p, json_string_value(code));
 	}
 	advise_on_network(p, &b);
 	if (client_sources_find(sources, "HttpServer.create") != NULL)
