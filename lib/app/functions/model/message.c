@@ -10,10 +10,10 @@
  *	probe:  kind 1, head 1, number 8, rollout 8, wanted 4, part 4
  *	answer: kind 1, head 1, refusal 1, cold 1, status 4, code 4, instances 4, room 4,
  *	        queue_us 8, start_us 8, run_us 8 | ready 4, healthy 4, startup_ms 4,
- *	        sleeping 4, woken 1, wake_us 8;
+ *	        sleeping 4, woken 1, wake_us 8 | version 8;
  *	        message, detail, headers, body
  *
- * The heads that nodes of 0.3 send end at the bar.
+ * The heads that nodes of 0.3 send end at the first bar, and those of 0.4 at the second.
  */
 
 #include "config.h"
@@ -32,7 +32,8 @@
 #define CALL_HEAD	41
 #define PROBE_HEAD	26
 #define ANSWER_HEAD_0_3 44
-#define ANSWER_HEAD	69
+#define ANSWER_HEAD_0_4 69
+#define ANSWER_HEAD	77
 #define LENGTH		4 /* bytes before each field */
 
 unsigned jsl_message_kind(const struct jsl_blob *request)
@@ -180,6 +181,7 @@ int jsl_message_answer_encode(const struct jsl_message_answer *answer,
 	p = put32(p, answer->sleeping);
 	p = put8(p, answer->woken);
 	p = put64(p, answer->wake_us);
+	p = put64(p, answer->version);
 	return assemble((struct jsl_bytes){head, (size_t)(p - head)}, fields,
 			JSL_COUNT(fields), ret_reply);
 }
@@ -339,7 +341,7 @@ int jsl_message_answer_decode(const struct jsl_blob *reply,
 	m.queue_us = get64(&r);
 	m.start_us = get64(&r);
 	m.result.run_us = get64(&r);
-	if (r.head_len >= ANSWER_HEAD) {
+	if (r.head_len >= ANSWER_HEAD_0_4) {
 		m.ready = get32(&r);
 		m.healthy = get32(&r);
 		m.startup_ms = get32(&r);
@@ -349,6 +351,8 @@ int jsl_message_answer_decode(const struct jsl_blob *reply,
 	} else {
 		m.ready = m.healthy = m.instances;
 	}
+	if (r.head_len >= ANSWER_HEAD)
+		m.version = get64(&r);
 	m.result.message = get_text(&r);
 	m.result.detail = get_text(&r);
 	m.result.headers = get_headers(&r);

@@ -29,10 +29,11 @@ void jsl_handover_init(struct jsl_handover *h, uint64_t now_us, uint32_t instanc
 		.instances = instances, .progress_us = now_us, .round = new_round};
 }
 
+/* V2: the instance of a volume has no successor on another worker. */
 static bool can_succeed(const struct jsl_node_info *member,
 			const struct jsl_version_settings *version)
 {
-	return jsl_placement_can_host(member, version->jdk) &&
+	return version->worker == 0 && jsl_placement_can_host(member, version->jdk) &&
 	       !jsl_placement_is_draining(member) &&
 	       jsl_placement_has_features(member->features,
 					  version->needs | JSL_FEATURE_RELEASES);

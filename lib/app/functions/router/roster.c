@@ -144,6 +144,13 @@ int jsl_roster_set(struct jsl_roster *r, const struct jsl_node_info *infos, size
 	return err;
 }
 
+bool jsl_roster_has_usable(const struct jsl_roster *r, uint64_t id)
+{
+	const struct jsl_roster_worker *w = find(r, id);
+
+	return w != NULL && jsl_roster_is_usable(w);
+}
+
 void jsl_roster_release(struct jsl_roster *r, struct jsl_roster_worker *w)
 {
 	w->seats--;

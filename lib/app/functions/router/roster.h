@@ -73,6 +73,9 @@ void jsl_roster_deinit(struct jsl_roster *r);
 /** As jsl_router_set_members(). */
 int jsl_roster_set(struct jsl_roster *r, const struct jsl_node_info *infos, size_t n);
 
+/** True if the roster has the worker @id, and new calls may go to it. */
+bool jsl_roster_has_usable(const struct jsl_roster *r, uint64_t id);
+
 /** A seat no longer points to @w. This frees a former member with its last seat. */
 void jsl_roster_release(struct jsl_roster *r, struct jsl_roster_worker *w);
 

@@ -272,7 +272,8 @@ static uint32_t patience_ms(const struct jsl_router_call *c, struct jsl_choice c
 	bool only_choice =
 		c->seating->n_leaves == 1 && seat->part > 0 && seat->instances > 0;
 
-	if (!JSL_RULE(W2_PATIENCE) || (c->bounces > 0 && only_choice))
+	if (!JSL_RULE(W2_PATIENCE) || (c->bounces > 0 && only_choice) ||
+	    jsl_seating_is_pinned(c->seating))
 		return 0;
 	if (ms <= left_ms / 2)
 		return (uint32_t)ms;
@@ -319,20 +320,34 @@ static void track_outage(struct jsl_router *r, uint64_t now_us)
 
 /*
  * W1. No worker takes @c now. It still waits while the only worker may be restarting, or
- * while a silent worker may have its code and recover.
+ * while a silent worker may have its code and recover. The worker of a volume is always
+ * the only one.
  */
 static bool needs_leader(const struct jsl_router *r, uint64_t now_us,
 			 const struct jsl_router_call *c)
 {
+	if (jsl_seating_is_pinned(c->seating))
+		return false;
 	if (!r->leaderless || (r->outage_us != 0 && now_us < r->outage_us + RETURN_US))
 		return false;
 	return jsl_router_stats(r).doubted == 0 ||
 	       now_us - c->since_us >= JSL_ROUTER_LOST_US;
 }
 
+/* V2. If the worker is there and has refused @c, its own reason says more. */
+static bool lacks_volume(const struct jsl_router *r, const struct jsl_router_call *c)
+{
+	uint64_t worker = c->seating->version.worker;
+
+	return worker != 0 &&
+	       (c->worker != worker || !jsl_roster_has_usable(&r->roster, worker));
+}
+
 static enum jsl_router_end timeout_of(const struct jsl_router *r,
 				      const struct jsl_router_call *c)
 {
+	if (lacks_volume(r, c))
+		return JSL_ROUTER_NO_VOLUME;
 	if (c->crowded)
 		return JSL_ROUTER_NO_PLACE;
 	return r->leaderless ? JSL_ROUTER_NO_LEADER : JSL_ROUTER_NO_WORKER;

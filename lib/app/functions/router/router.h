@@ -43,6 +43,7 @@ enum jsl_router_end {
 	JSL_ROUTER_WORKER_LOST,	  /* LOST: it may have run */
 	JSL_ROUTER_NO_LEADER,	  /* FULL: no worker can run it without a leader */
 	JSL_ROUTER_OLD_WORKERS,	  /* FULL: its workers do not support its stream */
+	JSL_ROUTER_NO_VOLUME,	  /* FULL: the worker with its volume is unavailable */
 };
 
 /** The caller embeds this in its own object, and keeps it until the call has ended. */
@@ -131,7 +132,8 @@ void jsl_router_probed(struct jsl_router *r, uint64_t now_us, uint64_t worker,
 		       uint64_t number, const struct jsl_message_answer *answer);
 /**
  * While no leader is expected, a call that all workers refuse ends at once (W1). If there
- * is no worker at all, or the first one has only just returned, the call waits.
+ * is no worker at all, or the first one has only just returned, the call waits. A call
+ * of a version with a volume always waits.
  */
 void jsl_router_set_leaderless(struct jsl_router *r, bool leaderless);
 

@@ -143,6 +143,8 @@ static bool can_serve(const struct jsl_seating *s, const struct hand *h)
 {
 	struct jsl_bytes jdks = {h->worker->jdks, h->worker->jdks_len};
 
+	if (jsl_seating_is_pinned(s) && h->worker->id != s->version.worker)
+		return false;
 	return jsl_roster_is_usable(h->worker) &&
 	       (h->seat == NULL || h->seat->closed_until_us == 0) &&
 	       jsl_placement_has_features(h->worker->features, s->version.needs) &&
@@ -170,7 +172,8 @@ static void line_up(const struct jsl_seating *s, struct hand *hands)
 			      (usable < SEARCHED_MAX || h->claim != NO_CLAIM) &&
 			      jsl_roster_takes_probes(h->worker);
 		usable += h->usable;
-		h->takes = h->usable && !h->worker->draining;
+		h->takes =
+			h->usable && (!h->worker->draining || jsl_seating_is_pinned(s));
 		h->kept = h->takes && takers < s->version.min_instances;
 		takers += h->takes;
 	}
@@ -719,12 +722,16 @@ struct jsl_seat *jsl_seating_sleeper(const struct jsl_seating *s)
 void jsl_seating_describe(struct jsl_seating *s,
 			  const struct jsl_version_settings *version)
 {
-	if (version->max_instances != s->version.max_instances ||
+	uint32_t max_instances = version->worker != 0 ? 1 : version->max_instances;
+
+	if (max_instances != s->version.max_instances ||
 	    version->min_instances != s->version.min_instances ||
 	    version->hibernate != s->version.hibernate ||
-	    version->needs != s->version.needs || version->rollout != s->version.rollout)
+	    version->worker != s->version.worker || version->needs != s->version.needs ||
+	    version->rollout != s->version.rollout)
 		s->edition = 0;
 	s->version = *version;
+	s->version.max_instances = max_instances;
 	s->version.jdk = s->jdk;
 }
 
@@ -769,6 +776,9 @@ const char *jsl_seating_check(const struct jsl_seating *s)
 			return "the tree hides a better seat";
 		if (seat->part > 0 && current && !jsl_roster_is_usable(seat->worker))
 			return "an unusable worker has a part";
+		if (seat->usable && current && jsl_seating_is_pinned(s) &&
+		    seat->worker->id != s->version.worker)
+			return "a worker without the volume may get calls";
 		parts += seat->part;
 		open += seat->open + seat->detached;
 	}

@@ -11,7 +11,8 @@
  * step for each level. The parts are dealt again only when the roster changes or a worker
  * refuses. A spare seat has no part, but may have instances from an earlier deal;
  * readiness.h uses those while the best seat is not ready. The parts of a version that
- * hibernates follow its instances instead (W26).
+ * hibernates follow its instances instead (W26). A version with a volume is pinned: only
+ * the volume's worker has a usable seat, also while it drains (V2).
  */
 
 #include "app/functions/router/roster.h"
@@ -91,6 +92,11 @@ struct jsl_seating {
 static inline bool jsl_seat_is_starting(const struct jsl_seat *seat)
 {
 	return seat->instances > 0 && seat->ready == 0;
+}
+
+static inline bool jsl_seating_is_pinned(const struct jsl_seating *s)
+{
+	return s->version.worker != 0;
 }
 
 /** Returns @a or @b, whichever ranks higher. */
