@@ -508,6 +508,16 @@ enum jsl_rule {
 	JSL_RULE_S46_WAIT,         /* a field waits until all gateways know it */
 	JSL_RULE_S46_WITHHELD,     /* an older gateway gets no version with such a field */
 	JSL_RULE_S46_NEWEST,       /* nor the versions that this one has replaced */
+	JSL_RULE_S49_OWNER,        /* an undeployed volume goes to no other key */
+	JSL_RULE_S49_VIEW,         /* a key sees only its own volumes */
+	JSL_RULE_S49_APPLY,        /* the voters check a deployment's volume again */
+	JSL_RULE_S49_ABANDON,      /* the leader deletes no attached volume */
+	JSL_RULE_S49_DEPLOYED,     /* the volume of a function is not deleted */
+	JSL_RULE_S49_RESTORE,      /* a restore deletes no data */
+	JSL_RULE_S49_WORKER,       /* only the volume's worker gets candidates */
+	JSL_RULE_S49_DUPLICATE,    /* a copy of a disk moves no record */
+	JSL_RULE_S49_GRACE,        /* nor does it at a new leader */
+	JSL_RULE_S49_UNDO,         /* the reply waits until the undo is cleared */
 
 	JSL_RULE_F1_MAJORITY,      /* a majority confirms a file */
 	JSL_RULE_F1_CHECKED,       /* a voter checks before it confirms */

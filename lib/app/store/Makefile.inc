@@ -33,12 +33,15 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/api/ticks.c %D%/api/ticks.h \
 	%D%/api/validation.c %D%/api/validation.h \
 	%D%/api/views.c %D%/api/views.h \
+	%D%/api/volume_rules.c %D%/api/volume_rules.h \
+	%D%/api/volumes.c %D%/api/volumes.h \
 	%D%/client/catalog.c %D%/client/catalog.h \
 	%D%/client/client.c %D%/client/client.h \
 	%D%/client/file_health.c %D%/client/file_health.h \
 	%D%/leader/accounts.c %D%/leader/accounts.h \
 	%D%/leader/candidates.c %D%/leader/candidates.h \
 	%D%/leader/capacity.c %D%/leader/capacity.h \
+	%D%/leader/disks.c %D%/leader/disks.h \
 	%D%/leader/file_health.c %D%/leader/file_health.h \
 	%D%/leader/files.c %D%/leader/files.h \
 	%D%/leader/grants.c %D%/leader/grants.h \
@@ -59,6 +62,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/runs.c %D%/leader/runs.h \
 	%D%/leader/store_int.h \
 	%D%/leader/tasks.c %D%/leader/tasks.h \
+	%D%/leader/volumes.c %D%/leader/volumes.h \
 	%D%/model/application_conf.h \
 	%D%/model/codec.c %D%/model/codec.h \
 	%D%/model/crontab.c %D%/model/crontab.h \
@@ -96,10 +100,12 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/objects/snapshot.c %D%/objects/snapshot.h \
 	%D%/objects/state_machine.c %D%/objects/state_machine.h \
 	%D%/objects/versions.c %D%/objects/versions.h \
+	%D%/objects/volumes.c %D%/objects/volumes.h \
 	%D%/state/assignment.c %D%/state/assignment.h \
 	%D%/state/domains.c %D%/state/domains.h \
 	%D%/state/endpoint.c %D%/state/endpoint.h \
 	%D%/state/files.c %D%/state/files.h \
 	%D%/state/payload.c %D%/state/payload.h \
 	%D%/state/services.c %D%/state/services.h \
-	%D%/state/state.c %D%/state/state.h
+	%D%/state/state.c %D%/state/state.h \
+	%D%/state/volumes.c %D%/state/volumes.h

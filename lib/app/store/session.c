@@ -83,6 +83,7 @@ static void remove_node(struct jsl_store *s, uint64_t id)
 	jsl_store__drop_waiters(s, n);
 	jsl_store__files_link(s, id, false);
 	jsl_store__take_problems(s, n, NULL);
+	jsl_store__take_disk(s, n, NULL);
 	jsl_order_remove(&s->session.nodes.by_id, id, n);
 	jsl_store_release(n->unfit);
 	free(n);
@@ -133,6 +134,8 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
 	} else if (m->function_problems != NULL) {
 		jsl_store__take_problems(s, n, jsl_steal(&m->function_problems));
+	} else if (m->disk_report != NULL && n->worker) {
+		jsl_store__take_disk(s, n, jsl_steal(&m->disk_report));
 	} else if (m->unfit != NULL) {
 		jsl_store_release(n->unfit);
 		n->unfit = jsl_steal(&m->unfit);
@@ -231,6 +234,7 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 		revoke_secret(s, e);
 	jsl_store__publish(s, e);
 	jsl_store__rollouts_applied(s, e);
+	jsl_store__volumes_applied(s, e);
 	jsl_store__ticks_applied(s, e);
 	jsl_store__regrades_applied(s, e);
 	jsl_store__problems_applied(s, e);
@@ -268,6 +272,8 @@ void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event
 	jsl_map_init(&x->runs.by_id, s->opts.seed);
 	jsl_list_init(&x->runs.orphans);
 	jsl_list_init(&x->rollouts.waiters);
+	jsl_list_init(&x->volumes.waiters);
+	x->volumes.has_news = true;
 	jsl_store__files_open(s);
 	jsl_store__problems_open(s);
 	jsl_store__update_slack(s);
@@ -307,10 +313,12 @@ void jsl_store__session_advance(struct jsl_store *s)
 	if (!jsl_store__is_unlisting(&s->state))
 		jsl_store__wake(s, &s->session.files.for_unlist);
 	jsl_store__rollouts_advance(s);
+	jsl_store__volumes_tick(s);
 	do {
 		jsl_store__serve_woken(s);
 		jsl_store__runs_advance(s);
 	} while (s->error == 0 && !jsl_list_empty(&s->session.rpcs.woken));
+	jsl_store__volumes_advance(s);
 	jsl_store__ticks_advance(s);
 	jsl_store__regrades_advance(s);
 	jsl_store__sweep(s);
@@ -330,6 +338,7 @@ uint64_t jsl_store__session_due(const struct jsl_store *s)
 	at = jsl_min(at, jsl_min(jsl_store__problems_due(s), jsl_store__regrades_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__file_health_due(s), jsl_store__ticks_due(s)));
+	at = jsl_min(at, jsl_store__volumes_due(s));
 	return jsl_min(at, jsl_min(jsl_store__files_due(s), jsl_store__rollouts_due(s)));
 }
 

@@ -194,6 +194,7 @@ void jsl_store_free(struct jsl_store *s)
 	jsl_catalog_free(s->catalog);
 	jsl_keeper_free(s->keeper);
 	jsl_store_release(s->own_problems);
+	jsl_store_release(s->own_disk);
 	free(s);
 }
 

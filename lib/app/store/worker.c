@@ -108,6 +108,32 @@ void jsl_store_set_problems(struct jsl_store *s, Store__FunctionProblems *proble
 		send_problems(s);
 }
 
+static void send_disk(struct jsl_store *s)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	m.disk_report = s->own_disk;
+	if (m.disk_report != NULL)
+		jsl_store__send_to_leader(s, &m);
+}
+
+static struct jsl_blob *pack_disk(const Store__DiskReport *report)
+{
+	return report != NULL ? jsl_store_pack(&report->base) : NULL;
+}
+
+void jsl_store_set_disk(struct jsl_store *s, Store__DiskReport *report)
+{
+	jsl_autounref struct jsl_blob *before = pack_disk(s->own_disk);
+	jsl_autounref struct jsl_blob *after = pack_disk(report);
+
+	jsl_store_release(s->own_disk);
+	s->own_disk = report;
+	if (before == NULL ||
+	    !jsl_store_same(jsl_store_bytes(before), jsl_store_bytes(after)))
+		send_disk(s);
+}
+
 void jsl_store__from_leader(struct jsl_store *s, const struct jsl_service_event *ev)
 {
 	jsl_autorelease Store__Message *m =
@@ -123,6 +149,9 @@ void jsl_store__from_leader(struct jsl_store *s, const struct jsl_service_event 
 		send_unfit(s);
 	if (m->welcome != NULL && jsl_function_problems_count(s->own_problems) > 0)
 		send_problems(s);
+	/* The report precedes the subscription, so the first edition has the volumes. */
+	if (m->welcome != NULL)
+		send_disk(s);
 	jsl_store_take_file_health(&s->file_health, m);
 	jsl_catalog_take(s->catalog, s->time.now_us, m);
 }

@@ -16,6 +16,7 @@
 #include "app/store/api/replies.h"
 #include "app/store/api/rollout_views.h"
 #include "app/store/api/rows.h"
+#include "app/store/api/volumes.h"
 #include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
 
@@ -46,6 +47,10 @@ static void (*const handlers[])(struct jsl_store *s, struct jsl_store_waiter *w)
 	[JSL_STORE_RPC(DELETE_ALIAS)] = jsl_store__serve_delete_alias,
 	[JSL_STORE_RPC(ROWS)] = jsl_store__serve_rows,
 	[JSL_STORE_RPC(REGRADE)] = jsl_store__serve_regrade,
+	[JSL_STORE_RPC(VOLUMES)] = jsl_store__serve_volumes,
+	[JSL_STORE_RPC(RESIZE_VOLUME)] = jsl_store__serve_resize_volume,
+	[JSL_STORE_RPC(DELETE_VOLUME)] = jsl_store__serve_delete_volume,
+	[JSL_STORE_RPC(ADOPT_VOLUME)] = jsl_store__serve_adopt_volume,
 	[JSL_STORE_RPC(ABOUT)] = jsl_store__serve_about,
 	[JSL_STORE_RPC(PUT_KEY)] = jsl_store__serve_put_key,
 	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = jsl_store__serve_put_key,
@@ -107,6 +112,8 @@ static void serve(struct jsl_store *s, struct jsl_store_waiter *w)
 	else if (callers == JSL_RPC_ADMINS && w->rpc->has_api_key_hash)
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "only administrators may do this");
+	else if (w->held_volume != 0)
+		jsl_store__serve_release(s, w);
 	else if (w->held != NULL)
 		jsl_store__serve_held(s, w);
 	else if (w->held_until_at != 0)

@@ -14,6 +14,7 @@
 #include "app/store/api/targets.h"
 #include "app/store/api/validation.h"
 #include "app/store/api/views.h"
+#include "app/store/api/volume_rules.h"
 #include "app/store/leader/grants.h"
 #include "app/store/leader/named_files.h"
 #include "app/store/leader/store_int.h"
@@ -66,7 +67,8 @@ static void propose(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse(s, w, STORE__CODE__TOO_LARGE,
 				  "a function has at most %u bytes",
 				  JSL_STORE_REQUEST_MAX);
-	else if (jsl_store__may_append(s, w, c->kind))
+	else if (jsl_store__may_append(s, w, c->kind) &&
+		 jsl_store__derive_volume(s, w, p))
 		jsl_store__propose(s, w, p);
 }
 

@@ -9,6 +9,7 @@
 #include "app/store/api/jobs.h"
 #include "app/store/api/replies.h"
 #include "app/store/api/validation.h"
+#include "app/store/api/volume_rules.h"
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/grants.h"
 #include "app/store/leader/job_views.h"
@@ -346,6 +347,9 @@ static bool grant(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	bool is_trial = d->mode == JSL_PLAN_TRY_HANDLER;
 
+	if (!only_compiles(w->rpc) &&
+	    !jsl_store__check_run_without_volume(s, w, own, d->function))
+		return false;
 	if (is_trial &&
 	    !jsl_store__grant_trial(s, w, &d->plan, d->function, &d->settings))
 		return false;

@@ -14,8 +14,8 @@
 
 /* ---- the owner after a deployment ---- */
 
-static const struct jsl_state_owner *owner_named(const struct jsl_state *st,
-						 const char *name)
+const struct jsl_state_owner *jsl_store__owner_named(const struct jsl_state *st,
+						     const char *name)
 {
 	if (strcmp(name, JSL_STORE_ADMIN_NAME) == 0)
 		return jsl_order_get(&st->owners, JSL_STATE_ADMIN);
@@ -33,7 +33,7 @@ const struct jsl_state_owner *jsl_store__future_owner(struct jsl_store *s,
 
 	if (r->owner == NULL)
 		return current;
-	named = owner_named(&s->state, r->owner);
+	named = jsl_store__owner_named(&s->state, r->owner);
 	if (!jsl_state_is_admin(w->caller)) {
 		if (named == w->caller)
 			return current;

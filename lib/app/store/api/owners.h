@@ -10,6 +10,10 @@
 
 #include "app/store/leader/rpc.h"
 
+/** The API key with @name, or the administrators for "@admin"; or NULL. */
+const struct jsl_state_owner *jsl_store__owner_named(const struct jsl_state *st,
+						     const char *name);
+
 /** The owner of the function of @w after it has stored @r. NULL: @w is refused. */
 const struct jsl_state_owner *jsl_store__future_owner(struct jsl_store *s,
 						      struct jsl_store_waiter *w,

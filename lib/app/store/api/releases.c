@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* From a validated change to its commit; see releases.h. */
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "app/store/api/commands.h"
@@ -13,6 +14,7 @@
 #include "app/store/objects/aliases.h"
 #include "app/store/objects/changes.h"
 #include "app/store/objects/versions.h"
+#include "app/store/objects/volumes.h"
 #include "app/store/state/endpoint.h"
 
 /* ---- aborts (S42) ---- */
@@ -73,6 +75,10 @@ static bool would_undo(const struct jsl_state *st, const Store__Command *pending
 
 	if (pending->alias != NULL && later->alias != NULL)
 		return strcmp(pending->alias->name, later->alias->name) == 0;
+	if (pending->settings != NULL && pending->settings->has_volume_mb &&
+	    later->settings != NULL && later->settings->has_volume_mb &&
+	    pending->settings->volume_mb != later->settings->volume_mb)
+		return true;
 	jsl_settings_merge(jsl_state_settings(st, later->name), later->settings, &first);
 	jsl_settings_merge(&first.settings, pending->settings, &second);
 	jsl_settings_merge(&second.settings, later->settings, &again);
@@ -107,6 +113,7 @@ static void add_revision(struct revisions *to, const struct jsl_store_proposal *
 {
 	revision.owner = p->owner;
 	revision.settings = &to->settings.settings;
+	revision.volume = p->command.volume;
 	if (jsl_store__has_instances(&revision))
 		to->of[to->n++] = revision;
 }
@@ -168,6 +175,11 @@ static void list_for_deployment(const struct jsl_state *st,
 
 /* ---- the commit ---- */
 
+static bool is_forced(const struct jsl_store_waiter *w, const Store__Command *c)
+{
+	return c->force || w->rpc->force;
+}
+
 /* True if @c is refused, or would change neither a version, a setting nor an alias. */
 static bool is_settled(const struct jsl_state *st, const Store__Command *c,
 		       struct jsl_state_effect *ret_effect)
@@ -205,7 +217,7 @@ static void commit(struct jsl_store *s, struct jsl_store_waiter *w,
 		basis = jsl_changes_basis(&s->state, c.name, p->owner);
 		c.basis = &basis;
 	}
-	if (c.force || w->rpc->force || jsl_state_is_transfer(&s->state, &c) ||
+	if (is_forced(w, &c) || jsl_state_is_transfer(&s->state, &c) ||
 	    (r == NULL && overtakes_conflict(s, &c)))
 		JSL_STORE_SET(&c, supersedes, true);
 	c.adoptions = list;
@@ -232,6 +244,21 @@ static void refuse_unplaced(struct jsl_store *s, struct jsl_store_waiter *w,
 			  jsl_store__obstacle(c));
 }
 
+/* V2: a trial in a slot cannot stand in for a start with the volume. */
+static void refuse_without_worker(struct jsl_store *s, struct jsl_store_waiter *w,
+				  const struct jsl_store_candidate *c)
+{
+	jsl_store__refuse(
+		s, w, STORE__CODE__VOLUME_UNAVAILABLE,
+		"the function could not be started on worker %" PRIu64
+		", which has its volume, so nothing was changed: %s",
+		c->endpoint->volume->worker,
+		c->core.n_workers > 0
+			? jsl_store__obstacle(c)
+			: "that worker is stopping, or lacks the JDK, the memory "
+			  "or a setting that this version needs");
+}
+
 /* An older version has started before, so only a deployment insists on a check. */
 static void decide(struct jsl_store *s, struct jsl_store_waiter *w,
 		   const struct jsl_store_proposal *p)
@@ -245,6 +272,8 @@ static void decide(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	if (failed != NULL)
 		jsl_store__refuse_start(s, w, failed);
+	else if (unplaced != NULL && p->command.volume != NULL)
+		refuse_without_worker(s, w, unplaced);
 	else if (unplaced != NULL && w->rpc->kind == JSL_STORE_RPC(RELEASE) &&
 		 (adds_version ? unplaced->endpoint->number == 0
 			       : unplaced->endpoint->newest))
@@ -263,11 +292,13 @@ static bool open_rollout(struct jsl_store *s, struct jsl_store_waiter *w,
 	return true;
 }
 
+/* A forced change gets here only to wait for its new volume. */
 static void roll_out(struct jsl_store *s, struct jsl_store_waiter *w,
 		     const struct jsl_store_proposal *p,
 		     const struct revisions *revisions)
 {
-	bool has_turn = jsl_store__has_turn(s, w->rollout, &p->command);
+	bool forced = is_forced(w, &p->command);
+	bool has_turn = forced || jsl_store__has_turn(s, w->rollout, &p->command);
 	struct jsl_store_rollout *r;
 
 	if (w->rollout == NULL && has_turn && revisions->n == 0) {
@@ -281,7 +312,11 @@ static void roll_out(struct jsl_store *s, struct jsl_store_waiter *w,
 	r->owner = p->owner->key->number;
 	r->owner_limits = jsl_limits_merge(p->owner->key->limits, NULL);
 	r->owner_has_hosting = jsl_endpoint_has_hosting(p->owner);
-	jsl_store__rollout_start(s, r, revisions->of, has_turn ? revisions->n : 0);
+	if (has_turn && p->command.volume != NULL &&
+	    !jsl_store__volume_is_ready(s, w, &revisions->of[0]))
+		return;
+	jsl_store__rollout_start(s, r, revisions->of,
+				 has_turn && !forced ? revisions->n : 0);
 	if (has_turn && jsl_store__rollout_is_decided(r))
 		decide(s, w, p);
 	else
@@ -290,9 +325,12 @@ static void roll_out(struct jsl_store *s, struct jsl_store_waiter *w,
 
 /* A gateway of 0.3 would neither wait for an alias move nor know the codes of its
  * rollout. */
-static bool skips_rollout(const struct jsl_store_waiter *w, const Store__Command *c)
+static bool skips_rollout(const struct jsl_state *st, const struct jsl_store_waiter *w,
+			  const Store__Command *c)
 {
-	if (!jsl_rpc_type(w->rpc)->rolls_out || c->force || w->rpc->force)
+	if (jsl_volumes_remounts(st, c->settings))
+		return is_forced(w, c) && jsl_state_volume_of(st, c->name) != NULL;
+	if (!jsl_rpc_type(w->rpc)->rolls_out || is_forced(w, c))
 		return true;
 	if (c->alias != NULL)
 		return w->from->format < JSL_STORE_FORMAT_0_4;
@@ -312,7 +350,7 @@ void jsl_store__propose(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__reply_effect(s, w, &effect); /* a refusal or a repetition */
 		return;
 	}
-	if (skips_rollout(w, c)) {
+	if (skips_rollout(&s->state, w, c)) {
 		commit(s, w, p);
 		return;
 	}

@@ -11,6 +11,7 @@
  */
 
 #include "app/store/leader/rpc.h"
+#include "base/volume_path.h"
 
 struct jsl_store_proposal {
 	Store__Command command;
@@ -19,6 +20,8 @@ struct jsl_store_proposal {
 	/* Only for a deployment: */
 	const Store__Request *request;	      /* of the command, unpacked */
 	const struct jsl_state_version *base; /* whose fields it has taken, or NULL */
+	Store__Volume volume; /* the command points here if the function has one */
+	char volume_path[JSL_VOLUME_PATH_SIZE];
 };
 
 /**

@@ -11,6 +11,7 @@
 #include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/objects/rows.h"
+#include "app/store/state/volumes.h"
 
 void jsl_store__reply_file(struct jsl_store *s, struct jsl_store_waiter *w,
 			   const struct jsl_state_file *f)
@@ -83,6 +84,10 @@ static const char *explain(Store__Code code)
 		return "a function has at most 16 aliases; delete one first";
 	case STORE__CODE__NO_FILE:
 		return "a file of the request has just been deleted; upload it again";
+	case STORE__CODE__VOLUME_CONFLICT:
+		return "the function has a volume, so it can have neither aliases nor "
+		       "jobs; call its newest version over HTTP, and deploy a copy under "
+		       "another name to try a new version";
 	case STORE__CODE__TOO_LARGE: return JSL_STORE_ENV_TOO_LARGE;
 	default: return "Idempotency-Key was used for another request";
 	}
@@ -115,6 +120,30 @@ static bool concerns_endpoints(const struct jsl_store_waiter *w,
 	       (when == JSL_RPC_IF_REPEATED && w->rpc->repeated);
 }
 
+static void reply_when_published(struct jsl_store *s, struct jsl_store_waiter *w,
+				 const Store__RpcReply *reply)
+{
+	const Store__Volume *volume =
+		reply->n_functions > 0 ? reply->functions[0]->endpoint->volume : NULL;
+
+	if (volume != NULL && (w->rollout != NULL || w->rpc->repeated))
+		jsl_store__reply_when_released(s, w, reply, volume);
+	else
+		jsl_store__reply_when_published(s, w, reply);
+}
+
+static void reply_volume(struct jsl_store *s, struct jsl_store_waiter *w, uint64_t id)
+{
+	Store__VolumeView view =
+		jsl_store__volume_view(s, jsl_state_volume(&s->state, id));
+	Store__RpcReply reply = STORE__RPC_REPLY__INIT;
+	Store__VolumeView *views = &view;
+
+	reply.volumes = &views;
+	reply.n_volumes = 1;
+	jsl_store__reply_when_published(s, w, &reply);
+}
+
 static void send_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 			const struct jsl_state_effect *e)
 {
@@ -144,7 +173,7 @@ static void send_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 	else if (e->stored != NULL)
 		jsl_store__reply_job(s, w, e->stored, NULL, NULL);
 	else if (concerns_endpoints(w, e) && JSL_RULE(W1_REPLY))
-		jsl_store__reply_when_published(s, w, &reply);
+		reply_when_published(s, w, &reply);
 	else
 		jsl_store__reply(s, w, &reply);
 }
@@ -170,6 +199,9 @@ void jsl_store__reply_effect(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__reply_new_key(s, w);
 	} else if (e->regraded != NULL) {
 		reply_regrade(s, w, e->regraded);
+	} else if (e->version == NULL && e->has_disk &&
+		   w->rpc->kind != JSL_STORE_RPC(DELETE_VOLUME)) {
+		reply_volume(s, w, e->volume);
 	} else {
 		send_effect(s, w, e);
 		jsl_store__rollout_leave(s, w);

@@ -7,6 +7,7 @@
 #include "app/store/api/rollout_views.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/limits.h"
+#include "app/store/state/volumes.h"
 
 /* ---- progress ---- */
 
@@ -131,19 +132,22 @@ void jsl_store__refuse_start(struct jsl_store *s, struct jsl_store_waiter *w,
 	struct failed_start draft;
 	Store__JobView *view = describe_job(&draft, s, w, c);
 	const char *status = jsl_store_status_str(view->job->status);
+	const char *undo = jsl_state_volume_of(&s->state, e->name) != NULL
+				   ? ", and the data of its volume is put back as it was"
+				   : "";
 
 	if (e->number == 0)
 		snprintf(detail, sizeof(detail),
 			 "the start of the %s ended with the status %s, so it was not "
-			 "stored",
-			 e->server ? "server" : "handler", status);
+			 "stored%s",
+			 e->server ? "server" : "handler", status, undo);
 	else
 		snprintf(detail, sizeof(detail),
 			 "the start of version %" PRIu64
-			 "%s%s ended with the status %s, so nothing was changed; force "
+			 "%s%s ended with the status %s, so nothing was changed%s; force "
 			 "(--force) skips this check",
 			 e->version, e->n_aliases > 0 ? " for the alias " : "",
-			 e->n_aliases > 0 ? e->aliases[0]->name : "", status);
+			 e->n_aliases > 0 ? e->aliases[0]->name : "", status, undo);
 	reply.code = STORE__CODE__DOES_NOT_START;
 	reply.detail = detail;
 	reply.jobs = &view;

@@ -1,11 +1,29 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The views of functions and API keys; see views.h. */
+/* The views of functions, volumes and API keys; see views.h. */
 
 #include "app/store/api/views.h"
+#include "app/store/leader/disks.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/objects/aliases.h"
 #include "app/store/objects/schedule.h"
 #include "app/store/state/assignment.h"
+#include "app/store/state/volumes.h"
+
+/* ---- volumes ---- */
+
+Store__VolumeView jsl_store__volume_view(const struct jsl_store *s, Store__Volume *v)
+{
+	const struct jsl_state_owner *owner = jsl_order_get(&s->state.owners, v->owner);
+	Store__VolumeView view = STORE__VOLUME_VIEW__INIT;
+
+	view.volume = v;
+	view.key_name = owner->key->name;
+	view.has_key_deleted = view.key_deleted = jsl_state_is_revoked(owner);
+	view.is_deployed = jsl_volume_is_attached(v) &&
+			   jsl_state_function(&s->state, v->name, 0) != NULL;
+	view.usage = jsl_store__volume_usage(s, v);
+	return view;
+}
 
 /* ---- functions ---- */
 
@@ -84,6 +102,10 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 		return view;
 	show_code(view, &s->state, v->request);
 	show_schedule(view, s);
+	if (view->endpoint->volume != NULL) {
+		draft->volume = jsl_store__volume_view(s, view->endpoint->volume);
+		view->volume = &draft->volume;
+	}
 	view->problems = draft->problems;
 	if (w->rpc->kind == JSL_STORE_RPC(FUNCTIONS))
 		view->n_problems = jsl_store__problems_of(s, v, draft->problems);

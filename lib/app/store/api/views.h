@@ -16,6 +16,7 @@ struct jsl_store_function_view {
 	Store__FunctionView view;
 	Store__Version version;
 	struct jsl_endpoint endpoint;
+	Store__VolumeView volume;
 	Store__Alias *aliases[JSL_STORE_ALIASES_MAX];
 	char *env[JSL_SPEC_VARIABLES_MAX];
 	Store__FunctionProblem *problems[JSL_FUNCTION_PROBLEM_CODES];
@@ -26,6 +27,9 @@ Store__FunctionView *jsl_store__function_view(struct jsl_store_function_view *dr
 					      const struct jsl_store *s,
 					      const struct jsl_store_waiter *w,
 					      const struct jsl_state_version *v);
+
+/** The record @v (borrowed) with its present usage. */
+Store__VolumeView jsl_store__volume_view(const struct jsl_store *s, Store__Volume *v);
 
 /** The API key of @owner with its present usage. */
 Store__ApiKeyView jsl_store__key_view(struct jsl_store *s,

@@ -45,6 +45,7 @@ struct jsl_catalog {
 	struct jsl_order by_domain; /* endpoints, by each of their hosts */
 	struct jsl_order by_owner;  /* the newest endpoint of each function */
 	struct jsl_order held; /* changed endpoints (owned) by number; NULL: it is gone */
+	Store__DiskVolumes *volumes; /* owned; may be NULL */
 	struct jsl_list observers;
 	uint32_t leader_format; /* the newest that the last leader knew */
 	bool subscribed;
@@ -303,6 +304,7 @@ static void forget_all(struct jsl_catalog *c)
 {
 	discard_held(c);
 	c->edition = c->valid_until_us = 0;
+	jsl_store_release(jsl_steal(&c->volumes));
 	c->pass++;
 	sweep(c);
 }
@@ -432,6 +434,10 @@ static void take_page(struct jsl_catalog *c, Store__Page *page)
 	}
 	for (size_t i = 0; i < page->n_gone; i++)
 		hold(c, page->gone[i], NULL);
+	if (page->has_edition && page->volumes != NULL) {
+		jsl_store_release(c->volumes);
+		c->volumes = jsl_steal(&page->volumes);
+	}
 	if (page->has_edition)
 		complete(c, page->edition);
 	else if (!JSL_RULE(S29_WHOLE))
@@ -479,6 +485,11 @@ bool jsl_catalog_is_valid(const struct jsl_catalog *c, uint64_t now_us)
 uint64_t jsl_catalog_edition(const struct jsl_catalog *c)
 {
 	return c->edition;
+}
+
+const Store__DiskVolumes *jsl_catalog_volumes(const struct jsl_catalog *c)
+{
+	return c->volumes;
 }
 
 bool jsl_catalog_is_complete(const struct jsl_catalog *c, uint64_t now_us)

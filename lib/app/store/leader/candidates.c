@@ -32,6 +32,19 @@ bool jsl_store__has_instances(const struct jsl_store_revision *revision)
 	return jsl_endpoint_has_instances(&v);
 }
 
+void jsl_store__add_hosts(struct jsl_store *s, const struct jsl_store_revision *revision,
+			  struct jsl_rollout *to)
+{
+	struct jsl_state_version v = version_of(revision);
+	struct jsl_endpoint draft;
+	Store__Endpoint *e = jsl_endpoint_predict(&draft, &s->state, &v,
+						  revision->settings, revision->volume);
+
+	e->volume = NULL;
+	if (s->opts.io->add_hosts != NULL)
+		(void)jsl_store__ok(s, s->opts.io->add_hosts(s->opts.arg, e, to));
+}
+
 /* The seed is random, so no other leader or process makes the same id. */
 static uint64_t next_id(struct jsl_store *s)
 {
@@ -56,6 +69,8 @@ static void begin(struct jsl_store *s, struct jsl_store_candidate *c,
 
 	if (c->spec != NULL && s->opts.io->add_hosts != NULL)
 		(void)jsl_store__ok(s, s->opts.io->add_hosts(s->opts.arg, e, &c->core));
+	if (e->volume != NULL && JSL_RULE(S49_WORKER))
+		jsl_rollout_keep_worker(&c->core, e->volume->worker);
 	jsl_rollout_begin(&c->core, &opts);
 }
 
@@ -69,7 +84,8 @@ jsl_store__candidate_new(struct jsl_store *s, const struct jsl_store_revision *r
 
 	if (c == NULL)
 		return NULL;
-	e = jsl_endpoint_predict(&draft, &s->state, &v, revision->settings);
+	e = jsl_endpoint_predict(&draft, &s->state, &v, revision->settings,
+				 revision->volume);
 	if (e->number > s->state.last_number)
 		e->number = 0; /* another command may take that number first */
 	c->endpoint = jsl_store__need(s, jsl_store_copy(&e->base));
@@ -97,12 +113,20 @@ void jsl_store__candidate_free(struct jsl_store_candidate *c)
 	free(c);
 }
 
+/* The path counts in the revision, and a new size needs no new instance. */
+static bool have_same_volume(const Store__Endpoint *x, const Store__Endpoint *y)
+{
+	if (x->volume == NULL || y->volume == NULL)
+		return x->volume == y->volume;
+	return x->volume->id == y->volume->id && x->volume->worker == y->volume->worker;
+}
+
 bool jsl_store__candidate_equals(const struct jsl_store_candidate *a,
 				 const struct jsl_store_candidate *b)
 {
 	const Store__Endpoint *x = a->endpoint, *y = b->endpoint;
 
-	if (x->number != y->number)
+	if (x->number != y->number || !have_same_volume(x, y))
 		return false;
 	return !JSL_RULE(S41_RESTART) ||
 	       (x->version == y->version && x->owner == y->owner &&

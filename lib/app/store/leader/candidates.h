@@ -19,6 +19,7 @@ struct jsl_store_revision {
 	const Store__Request *request;
 	const struct jsl_state_owner *owner;
 	const Store__Settings *settings;
+	const Store__Volume *volume; /* NULL: none. Its id is 0 until it has a record */
 	uint64_t replaces; /* the number of the version whose calls it takes over, or 0 */
 	bool only_if_serving; /* see struct jsl_rollout_opts */
 };
@@ -45,6 +46,10 @@ struct jsl_store_candidate {
 
 /** True if @revision is a handler or a server that may have instances. */
 bool jsl_store__has_instances(const struct jsl_store_revision *revision);
+
+/** Adds the workers to @to that could host @revision if they had its volume. */
+void jsl_store__add_hosts(struct jsl_store *s, const struct jsl_store_revision *revision,
+			  struct jsl_rollout *to);
 
 /** Returns a candidate (given) that no worker knows yet, or NULL without memory. */
 struct jsl_store_candidate *

@@ -22,8 +22,6 @@ enum { JOBS_PART = 8, FUNCTIONS_PART = 16 };
 #define KEY_BACKLOG_MAX	 (JSL_STORE_BACKLOG_MAX / 2)
 #define KEYS_BACKLOG_MAX (JSL_STORE_BACKLOG_MAX / 4 * 3)
 
-#define FUTILE_MS 3600000 /* the Retry-After of a request that waiting does not help */
-
 #define BATCH_MAX 1000 /* ids of one DELETE */
 /* A job stays so long after its keep_ms and after the start of a session, so that its
  * submitter can read it. */
@@ -189,7 +187,7 @@ static uint64_t delayed_ms(const struct jsl_store *s, const struct jsl_store_acc
 	uint64_t now = jsl_store__now(s);
 
 	if (cost > room)
-		return FUTILE_MS;
+		return JSL_STORE_FUTILE_MS;
 	for (size_t i = a->delayed.n; i-- > 0;) {
 		const struct jsl_store_task *t = jsl_order_at(&a->delayed, i);
 
@@ -214,7 +212,7 @@ static void check_key(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (c->catalog && functions + c->reserved > functions_room &&
 	    JSL_RULE(S22_FUNCTIONS))
 		jsl_store__refuse_quota(
-			s, w, "functions_mb", FUTILE_MS,
+			s, w, "functions_mb", JSL_STORE_FUTILE_MS,
 			"the functions of this key use %" PRIu64 " of %" PRIu64
 			" bytes, and this one needs %" PRIu64
 			"; delete some, or ask an administrator to raise functions_mb",
@@ -344,7 +342,8 @@ static void check_rows(struct jsl_store *s, struct jsl_store_waiter *w, uint64_t
 
 	if (!fits_own_rows(s, o, growth))
 		jsl_store__refuse_quota(
-			s, w, "rows", o->row_bytes + growth > room ? FUTILE_MS : 0,
+			s, w, "rows",
+			o->row_bytes + growth > room ? JSL_STORE_FUTILE_MS : 0,
 			"tasks keep %" PRIu64 " of %" PRIu64
 			" bytes of this key's sources, and this job needs %" PRIu64
 			" more; send smaller sources, or ask an administrator to raise "

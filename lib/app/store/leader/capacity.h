@@ -26,6 +26,9 @@
 
 #include "app/store/leader/outbox.h"
 
+/* The Retry-After of a request that waiting does not help. */
+#define JSL_STORE_FUTILE_MS 3600000
+
 /** The rooms of @key in bytes, in a store of @max_bytes. */
 uint64_t jsl_store__jobs_room(const Store__ApiKey *key, uint64_t max_bytes);
 uint64_t jsl_store__functions_room(const Store__ApiKey *key, uint64_t max_bytes);

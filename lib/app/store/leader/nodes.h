@@ -22,6 +22,7 @@ struct jsl_store_subscriber {
 	uint64_t passed;	      /* the number of the last version of that pass */
 	uint64_t sent_seq, known_seq; /* of the last change that it was sent, and has */
 	uint32_t n_pages;	      /* that it has not acknowledged */
+	bool lacks_volumes;	      /* its next page with an edition lists them */
 };
 
 struct jsl_store_node {
@@ -37,6 +38,7 @@ struct jsl_store_node {
 	uint64_t known_key;	   /* it has the secrets up to this number (S14) */
 	struct jsl_store_subscriber subscriber;
 	Store__FunctionProblems *problems; /* the last report of a worker, or NULL */
+	Store__DiskReport *disk;	   /* likewise; sorted by id */
 };
 
 struct jsl_store_nodes {

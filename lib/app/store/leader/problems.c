@@ -5,9 +5,11 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "app/store/leader/disks.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/results.h"
 #include "app/store/objects/schedule.h"
+#include "app/store/state/volumes.h"
 
 #define PAUSE_MS   500	 /* changes within this time are merged together */
 #define REPORTS_MS 3000	 /* a new leader waits so long for the reports of the workers */
@@ -211,6 +213,27 @@ static void merge_schedules(struct jsl_store *s)
 	}
 }
 
+/* A worker that has the disk reports the problems of its volumes itself. */
+static void merge_volume(struct jsl_store *s, const Store__Volume *volume)
+{
+	const struct jsl_state_version *v =
+		jsl_state_function(&s->state, volume->name, 0);
+	char message[JSL_FUNCTION_PROBLEM_TEXT_MAX];
+	Store__FunctionProblem p;
+
+	if (v == NULL || jsl_store__disk_reporter(s, volume->disk, NULL) != NULL)
+		return;
+	snprintf(message, sizeof(message),
+		 "The function %s is down, because its volume is on worker %" PRIu64
+		 ", which is down or no longer has that disk. Start the worker. If the "
+		 "disk is lost, undeploy the function, delete the volume, deploy again, "
+		 "and import an archive.",
+		 volume->name, volume->worker);
+	p = problem_of(v, JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE));
+	p.message = message;
+	merge(s, &p);
+}
+
 /* A worker of a later release may know further codes. */
 static void merge_report(struct jsl_store *s, const Store__FunctionProblems *report)
 {
@@ -250,6 +273,8 @@ void jsl_store__problems_advance(struct jsl_store *s)
 	x->problems.merge_at = 0;
 	jsl_function_problems_clear(&x->problems.merged);
 	merge_schedules(s);
+	for (size_t i = 0; i < s->state.attached.n; i++)
+		merge_volume(s, jsl_order_at(&s->state.attached, i));
 	for (size_t i = 0; i < x->nodes.by_id.n; i++) {
 		const struct jsl_store_node *n = jsl_order_at(&x->nodes.by_id, i);
 
@@ -294,6 +319,12 @@ void jsl_store__take_problems(struct jsl_store *s, struct jsl_store_node *n,
 	n->problems = report;
 }
 
+void jsl_store__problems_of_volumes_changed(struct jsl_store *s)
+{
+	if (s->state.attached.n > 0)
+		merge_soon(s);
+}
+
 void jsl_store__problems_applied(struct jsl_store *s, const struct jsl_state_effect *e)
 {
 	if (e->stored != NULL && is_scheduled_result(e->stored->job))
@@ -306,6 +337,7 @@ void jsl_store__problems_open(struct jsl_store *s)
 {
 	for (size_t i = 0; i < s->state.settings.n; i++)
 		recall_result(s, jsl_order_at(&s->state.settings, i));
+	jsl_store__problems_of_volumes_changed(s);
 }
 
 void jsl_store__problems_close(struct jsl_store *s)

@@ -3,9 +3,9 @@
 #define JSL_STORE_LEADER_PROBLEMS_H
 
 /*
- * W18. The leader merges the problems that the nodes report with those of schedules,
- * and sends a bounded list to the gateways whenever it changes. Nothing is stored, and no
- * timer runs unless something may have changed.
+ * W18. The leader merges the problems that the nodes report with those of schedules and
+ * of missing disks, and sends a bounded list to the gateways whenever it changes. Nothing
+ * is stored, and no timer runs unless something may have changed.
  */
 
 #include "app/store/leader/nodes.h"
@@ -27,6 +27,9 @@ void jsl_store__take_problems(struct jsl_store *s, struct jsl_store_node *n,
 /** The job of a due tick of @v has been refused for @reason (copied). */
 void jsl_store__schedule_refused(struct jsl_store *s, const struct jsl_state_version *v,
 				 const char *reason);
+
+/** Call this when a volume has changed, or a disk has come or gone. */
+void jsl_store__problems_of_volumes_changed(struct jsl_store *s);
 
 /** Call this after each command, which may end a scheduled job or remove a problem. */
 void jsl_store__problems_applied(struct jsl_store *s, const struct jsl_state_effect *e);

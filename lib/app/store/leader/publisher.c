@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The leader's side of the catalogs; see publisher.h. */
 
+#include "app/store/leader/disks.h"
 #include "app/store/leader/grants.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/model/fields.h"
 #include "app/store/state/endpoint.h"
 #include "app/store/state/payload.h"
+#include "app/store/state/volumes.h"
 
 /* A page with its parts. */
 struct draft {
@@ -14,6 +16,7 @@ struct draft {
 	struct jsl_endpoint endpoints[JSL_STORE_PAGE_MAX];
 	Store__Endpoint *pointers[JSL_STORE_PAGE_MAX];
 	uint64_t gone[JSL_STORE_PAGE_MAX];
+	Store__DiskVolumes volumes;
 };
 
 static const struct jsl_state_version *find_listed(const struct jsl_state *st,
@@ -33,6 +36,9 @@ static bool is_withheld(const struct jsl_state *st, const struct jsl_state_versi
 
 	if (n->worker || n->format >= JSL_STORE_FORMAT || !JSL_RULE(S46_WITHHELD))
 		return false;
+	if (n->format < JSL_STORE_FORMAT_0_5 &&
+	    jsl_state_volume_of(st, v->meta->name) != NULL)
+		return true;
 	newest = JSL_RULE(S46_NEWEST) ? jsl_state_function(st, v->meta->name, 0) : v;
 	return n->format < jsl_fields_of_gateways(v->request).format ||
 	       n->format < jsl_fields_of_gateways(newest->request).format;
@@ -85,6 +91,29 @@ static void continue_pass(const struct jsl_state *st, struct jsl_store_subscribe
 	to->in_pass = i < st->versions.n || !has_room(d);
 }
 
+/* Returns the memory of the list (given), or NULL. */
+static Store__Volume **add_volumes(struct jsl_store *s, struct draft *d)
+{
+	const struct jsl_order *all = &s->state.volumes;
+	uint64_t disk = d->recipient->disk->disk;
+	const struct jsl_store_node *other =
+		jsl_store__disk_reporter(s, disk, d->recipient);
+	Store__DiskVolumes *list = d->page.volumes = &d->volumes;
+
+	store__disk_volumes__init(list);
+	list->disk = disk;
+	if (other != NULL)
+		JSL_STORE_SET(list, duplicate, other->node.id);
+	list->of = jsl_store__alloc(s, all->n, sizeof(void *));
+	for (size_t i = 0; list->of != NULL && i < all->n; i++) {
+		Store__Volume *v = jsl_order_at(all, i);
+
+		if (v->disk == disk)
+			list->of[list->n_of++] = v;
+	}
+	return list->of;
+}
+
 static void begin_pass(const struct jsl_store *s, struct jsl_store_subscriber *to)
 {
 	to->in_pass = true;
@@ -103,6 +132,7 @@ bool jsl_store__is_behind(const struct jsl_store *s, const struct jsl_store_node
 static void send_page(struct jsl_store *s, struct jsl_store_node *n, bool begins)
 {
 	struct jsl_store_subscriber *to = &n->subscriber;
+	jsl_autofree Store__Volume **volumes = NULL;
 	Store__Message m = STORE__MESSAGE__INIT;
 	struct draft d;
 
@@ -120,6 +150,9 @@ static void send_page(struct jsl_store *s, struct jsl_store_node *n, bool begins
 	if (!jsl_store__is_behind(s, n)) {
 		d.page.seq = to->sent_seq;
 		JSL_STORE_SET(&d.page, edition, s->state.edition);
+		if (to->lacks_volumes)
+			volumes = add_volumes(s, &d);
+		to->lacks_volumes = false;
 	}
 	to->n_pages++;
 	m.page = &d.page;
@@ -130,12 +163,19 @@ static void send_pages(struct jsl_store *s, struct jsl_store_node *n)
 {
 	const struct jsl_store_subscriber *to = &n->subscriber;
 
-	while (to->active && jsl_store__is_behind(s, n) && s->error == 0 &&
+	while (to->active && (jsl_store__is_behind(s, n) || to->lacks_volumes) &&
+	       s->error == 0 &&
 	       (to->n_pages < JSL_STORE_PAGES_MAX || !JSL_RULE(W1_WINDOW)))
 		send_page(s, n,
 			  s->session.publisher.seq - to->sent_seq >
 					  JSL_STORE_CHANGES_MAX &&
 				  JSL_RULE(W1_LOG));
+}
+
+void jsl_store__send_all_pages(struct jsl_store *s)
+{
+	for (size_t i = 0; i < s->session.nodes.by_id.n; i++)
+		send_pages(s, jsl_order_at(&s->session.nodes.by_id, i));
 }
 
 /* ---- changes ---- */
@@ -157,15 +197,16 @@ static void log_owner(struct jsl_store *s, uint64_t owner)
 
 void jsl_store__publish(struct jsl_store *s, const struct jsl_state_effect *e)
 {
-	const struct jsl_order *nodes = &s->session.nodes.by_id;
 	uint64_t seq = s->session.publisher.seq;
 
 	for (size_t i = 0; i < e->n_touched; i++)
 		log_change(&s->session.publisher, e->touched[i]);
 	if (e->touched_owner != 0 && JSL_RULE(W1_OWNER))
 		log_owner(s, e->touched_owner);
-	for (size_t i = 0; seq < s->session.publisher.seq && i < nodes->n; i++)
-		send_pages(s, jsl_order_at(nodes, i));
+	if (e->has_disk)
+		jsl_store__disk_changed(s, e->disk);
+	if (seq < s->session.publisher.seq || e->has_disk)
+		jsl_store__send_all_pages(s);
 }
 
 /* The gateway of @w gets its pages before the reply, on the same link. A gateway of 0.2
@@ -214,6 +255,16 @@ void jsl_store__take_known_seq(struct jsl_store *s, struct jsl_store_node *n,
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
 }
 
+/* An older worker would run a function without its volume. */
+static bool may_run(const struct jsl_state *st, const struct jsl_store_node *n,
+		    const struct jsl_state_version *v)
+{
+	if (jsl_state_volume_of(st, v->meta->name) != NULL &&
+	    (n->format < JSL_STORE_FORMAT_0_5 || !jsl_endpoint_has_hosting(v->owner)))
+		return false;
+	return jsl_endpoint_has_instances(v) && (n->worker || !JSL_RULE(W1_CODE));
+}
+
 void jsl_store__serve_fetch(struct jsl_store *s, const struct jsl_store_node *n,
 			    uint64_t number)
 {
@@ -224,8 +275,7 @@ void jsl_store__serve_fetch(struct jsl_store *s, const struct jsl_store_node *n,
 	struct jsl_endpoint draft;
 
 	program.number = number;
-	if (v != NULL && jsl_endpoint_has_instances(v) &&
-	    (n->worker || !JSL_RULE(W1_CODE)))
+	if (v != NULL && may_run(&s->state, n, v))
 		spec = jsl_grant_instance_spec(
 			&s->state, v, jsl_state_settings(&s->state, v->meta->name),
 			jsl_endpoint_init(&draft, &s->state, v));

@@ -27,6 +27,9 @@ struct jsl_store_publisher {
 /** Sends the endpoints that the applied command with the effect @e has changed. */
 void jsl_store__publish(struct jsl_store *s, const struct jsl_state_effect *e);
 
+/** Sends each subscriber what it lacks, as far as its window allows. */
+void jsl_store__send_all_pages(struct jsl_store *s);
+
 /** These take the messages of the subscriber @n. */
 void jsl_store__subscribe(struct jsl_store *s, struct jsl_store_node *n,
 			  uint64_t edition);

@@ -199,6 +199,7 @@ static void end(struct jsl_store *s, struct jsl_store_rollout *r)
 	jsl_order_remove(&s->session.rollouts.by_name,
 			 jsl_state_name_key(&s->state, name), r);
 	wake_first(s, name);
+	s->session.volumes.has_news |= r->volume != 0;
 	free_rollout(s, r);
 }
 

@@ -29,6 +29,8 @@ struct jsl_store_rollout {
 	uint64_t owner; /* of the function after the change */
 	Store__Limits owner_limits;
 	bool owner_has_hosting;
+	uint64_t volume;	/* the id of the volume that it would mount, or 0 */
+	uint64_t volume_ticket; /* of the command that has added this record, or 0 */
 	struct jsl_store_candidate *candidates[JSL_STORE_CANDIDATES_MAX];
 	size_t n_candidates;
 	struct jsl_holds pins; /* S26 */

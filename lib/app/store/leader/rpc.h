@@ -45,6 +45,7 @@ struct jsl_store_waiter {
 	uint64_t held_until_at; /* when it stops waiting for them */
 	Store__RpcReply *held;	/* that reply (owned); NULL for a new secret */
 	uint64_t held_seq;	/* of the last change of an endpoint */
+	uint64_t held_volume;	/* the reply first waits for its release (V4); or 0 */
 };
 
 struct jsl_store_rpcs {

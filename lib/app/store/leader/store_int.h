@@ -13,6 +13,7 @@
  *
  * The modules of this folder each own a part of the session:
  *
+ *	volumes.h      places volumes, and keeps their records in step with the disks
  *	rollouts.h     queues the changes of functions while their candidates start
  *	candidates.h   lets workers start a revision that is not committed yet
  *	live_output.h  reads the output of unfinished runs from their workers
@@ -28,6 +29,7 @@
  *	accounts.h     shares the slots among the owners, and checks their quotas
  *	propagation.h  delays a reply until all gateways have its change
  *	publisher.h    sends endpoints and code to the catalogs of the nodes
+ *	disks.h        keeps the reports of the workers about their volumes
  *	rpc.h          keeps RPCs while they wait, and sends their replies
  *	nodes.h        sends messages to workers and gateways
  *
@@ -50,6 +52,7 @@
 #include "app/store/leader/rpc.h"
 #include "app/store/leader/runs.h"
 #include "app/store/leader/tasks.h"
+#include "app/store/leader/volumes.h"
 #include "app/store/objects/state_machine.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
@@ -83,6 +86,7 @@ struct jsl_store_session {
 	struct jsl_store_regrades regrades;
 	struct jsl_store_publisher publisher;
 	struct jsl_store_rollouts rollouts;
+	struct jsl_store_volumes volumes;
 	struct jsl_store_files files;
 	struct jsl_store_file_health file_health;
 	struct jsl_store_problems problems;
@@ -104,6 +108,7 @@ struct jsl_store {
 	struct jsl_catalog *catalog;	     /* as a worker */
 	char unfit[256]; /* why this worker can run no programs; "": it can */
 	Store__FunctionProblems *own_problems; /* this worker's last report, or NULL */
+	Store__DiskReport *own_disk;	       /* likewise */
 };
 
 /** Store time in ms (S5), valid in a session. Names that end in _at hold store time. */

@@ -89,6 +89,15 @@ int jsl_rollout_add_worker(struct jsl_rollout *r, uint64_t id, uint64_t score)
 	return 0;
 }
 
+void jsl_rollout_keep_worker(struct jsl_rollout *r, uint64_t id)
+{
+	const struct jsl_rollout_worker *kept = find(r, id);
+
+	r->n_workers = kept != NULL;
+	if (kept != NULL)
+		r->workers[0] = *kept;
+}
+
 static int compare_scores(const void *a, const void *b)
 {
 	const struct jsl_rollout_worker *x = a, *y = b;

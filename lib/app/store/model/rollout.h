@@ -62,6 +62,8 @@ struct jsl_rollout_offer {
 /** Adds a worker with its @score by W2 to @r, which is all zero at first. Returns 0 or
  * -ENOMEM. */
 int jsl_rollout_add_worker(struct jsl_rollout *r, uint64_t id, uint64_t score);
+/** Removes all other workers. Call this before jsl_rollout_begin(). */
+void jsl_rollout_keep_worker(struct jsl_rollout *r, uint64_t id);
 void jsl_rollout_begin(struct jsl_rollout *r, const struct jsl_rollout_opts *opts);
 void jsl_rollout_deinit(struct jsl_rollout *r);
 

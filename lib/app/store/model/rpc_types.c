@@ -29,6 +29,7 @@ enum {
 	REPLY_ID,
 	REPLY_NAMED_FUNCTION, /* if the RPC has a name */
 	REPLY_NAMED_KEY,      /* likewise */
+	REPLY_NAMED_VOLUME,   /* likewise */
 	REPLY_KEY,
 	REPLY_FILE,
 	REPLY_ABOUT,
@@ -75,6 +76,10 @@ static const struct jsl_rpc_type types[] = {
 	    .propagation = JSL_RPC_ALWAYS),
 	RPC(ROWS, 0_3, ALL_KEYS, NAME, REPLY_ANY),
 	RPC(REGRADE, 0_4, ALL_KEYS, NAME | CEILING, REPLY_ROW_TOTALS),
+	RPC(VOLUMES, 0_5, ALL_KEYS, 0, REPLY_NAMED_VOLUME),
+	RPC(RESIZE_VOLUME, 0_5, DEPLOYERS, NAME, REPLY_NAMED_VOLUME),
+	RPC(DELETE_VOLUME, 0_5, DEPLOYERS, NAME, REPLY_ANY),
+	RPC(ADOPT_VOLUME, 0_5, ADMINS, NAME, REPLY_NAMED_VOLUME),
 	RPC(ABOUT, 0_2, ALL_KEYS, 0, REPLY_ABOUT),
 	RPC(PUT_KEY, 0_2, ADMINS, KEY, REPLY_KEY),
 	RPC(PUT_KEY_WITH_ROOM, 0_3, ADMINS, KEY, REPLY_KEY),
@@ -170,6 +175,7 @@ bool jsl_rpc_reply_is_complete(const Store__RpcRequest *rpc, const Store__RpcRep
 	case REPLY_ID: return reply->id.len == JSL_STORE_ID_LEN;
 	case REPLY_NAMED_FUNCTION: return rpc->name == NULL || reply->n_functions > 0;
 	case REPLY_NAMED_KEY: return rpc->name == NULL || reply->n_keys == 1;
+	case REPLY_NAMED_VOLUME: return rpc->name == NULL || reply->n_volumes == 1;
 	case REPLY_KEY: return reply->n_keys == 1;
 	case REPLY_FILE:
 		return reply->file != NULL &&

@@ -9,6 +9,7 @@
 
 #include "app/store/objects/aliases.h"
 #include "app/store/objects/kind.h"
+#include "app/store/state/volumes.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
 
@@ -61,6 +62,8 @@ bool jsl_aliases_is_settled(const struct jsl_state *st, const Store__Command *c,
 		return now == NULL;
 	else if (jsl_state_function(st, c->name, c->alias->version) == NULL)
 		ret_effect->code = STORE__CODE__NOT_FOUND;
+	else if (jsl_state_volume_of(st, c->name) != NULL)
+		ret_effect->code = STORE__CODE__VOLUME_CONFLICT;
 	else if (now == NULL && n == JSL_STORE_ALIASES_MAX)
 		ret_effect->code = STORE__CODE__BAD_REQUEST;
 	else if (now != NULL && jsl_store_same(now->id, c->alias->id) &&

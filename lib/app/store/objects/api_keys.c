@@ -62,7 +62,8 @@ static int add_key(struct jsl_state *st, Store__ApiKey *key)
 void jsl_state_collect_owner(struct jsl_state *st, struct jsl_state_owner *owner)
 {
 	if (!jsl_state_is_revoked(owner) || owner->jobs.by_number.n > 0 ||
-	    owner->n_versions > 0 || owner->files.files > 0 || owner->row_bytes > 0)
+	    owner->n_versions > 0 || owner->n_volumes > 0 || owner->files.files > 0 ||
+	    owner->row_bytes > 0)
 		return;
 	jsl_order_remove(&st->owners, owner->key->number, owner);
 	st->catalog_bytes -= JSL_STATE_KEY_COST;

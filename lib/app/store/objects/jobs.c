@@ -17,6 +17,7 @@
 #include "app/store/objects/rows.h"
 #include "app/store/objects/schedule.h"
 #include "app/store/objects/versions.h"
+#include "app/store/state/volumes.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -278,6 +279,8 @@ static int submit(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 		return 0;
 	if (!has_its_version(st, c->job))
 		return jsl_command_refuse(e, STORE__CODE__NOT_FOUND);
+	if (c->job->function != NULL && jsl_state_volume_of(st, c->job->function) != NULL)
+		return jsl_command_refuse(e, STORE__CODE__VOLUME_CONFLICT);
 	if (c->job->has_scheduled && !jsl_schedule_takes(st, c->job))
 		return 0;
 	if (c->job->regrades != NULL && !jsl_rows_awaits(st, c->job))

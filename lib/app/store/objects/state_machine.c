@@ -13,6 +13,7 @@
 #include "app/store/objects/settings.h"
 #include "app/store/objects/state_machine.h"
 #include "app/store/objects/versions.h"
+#include "app/store/objects/volumes.h"
 #include "base/rule.h"
 #include "base/util.h"
 
@@ -26,6 +27,7 @@ static const struct jsl_object_kind *const kinds[] = {
 	&jsl_settings_kind,		       /* of a function that has a version */
 	&jsl_job_kind,			       /* uses a version, and holds listings */
 	&jsl_row_kind,			       /* shares the requests of its jobs */
+	&jsl_volume_kind, /* of an API key, and perhaps of a function */
 };
 
 int jsl_state_init(struct jsl_state *st, uint64_t seed)

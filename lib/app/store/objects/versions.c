@@ -18,6 +18,7 @@
 #include "app/store/objects/schedule.h"
 #include "app/store/objects/settings.h"
 #include "app/store/objects/versions.h"
+#include "app/store/objects/volumes.h"
 #include "app/store/state/domains.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
@@ -298,7 +299,8 @@ static bool forces_restart(const struct jsl_state *st, const Store__Command *c)
 			    (c->settings != NULL && c->settings->n_env > 0));
 }
 
-/* S43: new variables let the old instances serve meanwhile, and @force does not. */
+/* S43: new variables or a new mount let the old instances serve meanwhile, and @force
+ * does not. */
 static void count_revision(struct jsl_settings *m, const Store__Settings *now, bool force)
 {
 	if (force && JSL_RULE(S43_FORCE)) {
@@ -322,6 +324,10 @@ static void merge_settings(const struct jsl_state *st, const Store__Command *c,
 		JSL_STORE_SET(next, env_since, oldest_number(st, next->name));
 	if (next->revision != now->revision && jsl_settings_have_values(c->settings))
 		shield_values(next, newest);
+	if (jsl_volumes_remounts(st, c->settings)) {
+		JSL_STORE_SET(next, revision, now->revision + 1);
+		ret_merged->changed = true;
+	}
 }
 
 bool jsl_state_is_transfer(const struct jsl_state *st, const Store__Command *c)
@@ -402,7 +408,7 @@ bool jsl_state_is_settled(const struct jsl_state *st, const Store__Command *c,
 	else if (merged.too_large)
 		*ret_effect = (struct jsl_state_effect){.code = STORE__CODE__TOO_LARGE};
 	else if (!jsl_state_adds_version(st, c) && !merged.changed && !c->force &&
-		 !jsl_state_is_transfer(st, c))
+		 !jsl_state_is_transfer(st, c) && !jsl_volumes_changes(st, c->settings))
 		*ret_effect = (struct jsl_state_effect){.version = last};
 	else
 		return !jsl_state_admits_domains(st, c->name,
@@ -449,10 +455,30 @@ static int check_new_version(struct jsl_state *st, const Store__Command *c,
 				       c->owner == JSL_STATE_ADMIN, e);
 }
 
+/* @volume is the function's volume afterwards, or NULL. It changes last, because the
+ * revision depends on the previous one. */
+static int change_function(struct jsl_state *st, Store__Command *c,
+			   const Store__Volume *volume, struct jsl_state_effect *e)
+{
+	bool restarts = forces_restart(st, c);
+	int r = 0;
+
+	jsl_changes_touch(st, c->name, e);
+	e->version = jsl_state_function(st, c->name, 0);
+	if (jsl_state_is_transfer(st, c))
+		r = jsl_ownership_transfer(
+			st, c->name, jsl_order_get(&st->owners, c->new_owner), c->wall);
+	if (r == 0 && jsl_state_adds_version(st, c))
+		r = put_version(st, c, e);
+	if (r == 0 && c->settings != NULL)
+		r = change_settings(st, c, restarts);
+	return r == 0 && volume != NULL ? jsl_volumes_replace(st, volume, e) : r;
+}
+
 static int put_function(struct jsl_state *st, Store__Command *c,
 			struct jsl_state_effect *e)
 {
-	bool restarts;
+	Store__Volume volume;
 	int r;
 
 	if (c->n_ids != 1)
@@ -468,18 +494,12 @@ static int put_function(struct jsl_state *st, Store__Command *c,
 		return jsl_command_refuse(e, STORE__CODE__NOT_FOUND);
 	if (jsl_state_is_settled(st, c, e))
 		return 0;
+	if (!jsl_volumes_admits(st, c, &volume))
+		return jsl_command_refuse(e, STORE__CODE__SUPERSEDED);
 	r = check_new_version(st, c, e);
 	if (r < 0 || e->code != STORE__CODE__OK)
 		return r;
-	restarts = forces_restart(st, c);
-	jsl_changes_touch(st, c->name, e);
-	e->version = jsl_state_function(st, c->name, 0);
-	if (jsl_state_is_transfer(st, c))
-		r = jsl_ownership_transfer(
-			st, c->name, jsl_order_get(&st->owners, c->new_owner), c->wall);
-	if (r == 0 && jsl_state_adds_version(st, c))
-		r = put_version(st, c, e);
-	return r == 0 && c->settings != NULL ? change_settings(st, c, restarts) : r;
+	return change_function(st, c, c->volume != NULL ? &volume : NULL, e);
 }
 
 static int delete_function(struct jsl_state *st, Store__Command *c,
@@ -604,10 +624,11 @@ static uint64_t total_cost(const struct jsl_state *st)
 	return bytes;
 }
 
-/* The function_bytes of an owner include the settings of its functions. */
+/* The function_bytes of an owner include the settings of its functions, and its volumes.
+ */
 static void check(const struct jsl_state *st)
 {
-	uint64_t charges = jsl_settings_kind.cost(st);
+	uint64_t charges = jsl_settings_kind.cost(st) + jsl_volume_kind.cost(st);
 
 	for (size_t i = 0; i < st->versions.n; i++) {
 		const struct jsl_state_version *v = jsl_order_at(&st->versions, i);

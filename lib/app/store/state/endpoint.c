@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The effective values of a version; see endpoint.h. */
 
+#include "app/store/model/features.h"
 #include "app/store/model/fields.h"
 #include "app/store/model/limits.h"
 #include "app/store/model/plan.h"
@@ -8,6 +9,7 @@
 #include "app/store/state/assignment.h"
 #include "app/store/state/endpoint.h"
 #include "app/store/state/payload.h"
+#include "app/store/state/volumes.h"
 #include "base/rule.h"
 
 bool jsl_endpoint_has_hosting(const struct jsl_state_owner *owner)
@@ -89,16 +91,33 @@ static void describe_revision(Store__Endpoint *e, const struct jsl_state_version
 	e->rollout = v->meta->rollout;
 }
 
+/* V2. Without `hosting` the function stops, because it must never run without its data.
+ */
+static void describe_volume(Store__Endpoint *e, const Store__Volume *volume)
+{
+	if (volume == NULL)
+		return;
+	e->volume = (Store__Volume *)volume;
+	JSL_STORE_SET(e, needs, e->needs | JSL_FEATURE_VOLUMES);
+	e->max_instances = 1;
+	if (e->min_instances > 1)
+		e->min_instances = 1;
+	if (!e->owner_hosting)
+		e->kind = STORE__ENDPOINT__KIND__PROGRAM;
+}
+
 Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_state *st,
 				   const struct jsl_state_version *v)
 {
-	return jsl_endpoint_predict(draft, st, v, jsl_state_settings(st, v->meta->name));
+	return jsl_endpoint_predict(draft, st, v, jsl_state_settings(st, v->meta->name),
+				    jsl_state_volume_of(st, v->meta->name));
 }
 
 Store__Endpoint *jsl_endpoint_predict(struct jsl_endpoint *draft,
 				      const struct jsl_state *st,
 				      const struct jsl_state_version *v,
-				      const Store__Settings *settings)
+				      const Store__Settings *settings,
+				      const Store__Volume *volume)
 {
 	const struct jsl_state_version *newest = jsl_state_function(st, v->meta->name, 0);
 	const Store__Request *request = v->request;
@@ -132,5 +151,6 @@ Store__Endpoint *jsl_endpoint_predict(struct jsl_endpoint *draft,
 	jsl_fields_fill_endpoint(e, request, jsl_endpoint_has_hosting(v->owner));
 	if (!jsl_store_is_current(e))
 		e->min_instances = 0;
+	describe_volume(e, volume);
 	return e;
 }

@@ -24,13 +24,14 @@ Store__Endpoint *jsl_endpoint_init(struct jsl_endpoint *draft, const struct jsl_
 				   const struct jsl_state_version *v);
 
 /**
- * Likewise for a version and @settings that need not be stored yet. The fields about
- * access, which workers do not use, still follow the state.
+ * Likewise for a version, @settings and a @volume, which may be NULL, that need not be
+ * stored yet. The fields about access, which workers do not use, still follow the state.
  */
 Store__Endpoint *jsl_endpoint_predict(struct jsl_endpoint *draft,
 				      const struct jsl_state *st,
 				      const struct jsl_state_version *v,
-				      const Store__Settings *settings);
+				      const Store__Settings *settings,
+				      const Store__Volume *volume);
 
 /** True if the functions of @owner may be public, keep instances and connect. */
 bool jsl_endpoint_has_hosting(const struct jsl_state_owner *owner);

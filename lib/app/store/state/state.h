@@ -43,9 +43,9 @@ struct jsl_state_jobs {
 struct jsl_state_owner {
 	Store__ApiKey *key;
 	struct jsl_state_jobs jobs;
-	size_t n_versions, n_functions;
+	size_t n_versions, n_functions, n_volumes;
 	size_t n_taught;		   /* stored jobs that have it as their teacher */
-	uint64_t function_bytes;	   /* the charges of its versions and settings */
+	uint64_t function_bytes;	   /* for its versions, settings and volumes */
 	uint64_t row_bytes;		   /* the costs of its rows (S33) */
 	struct jsl_files_usage files;	   /* its listings */
 	struct jsl_files_usage lent_files; /* those that only other owners need */
@@ -115,6 +115,8 @@ struct jsl_state {
 	struct jsl_state_listings listings;
 	struct jsl_order rows; /* of private tasks; see objects/rows.c */
 	uint64_t row_bytes;
+	struct jsl_order volumes;  /* by id */
+	struct jsl_order attached; /* the same, by name; see volumes.h */
 };
 
 /* The effect of a command. Pointers are borrowed until the next command. */
@@ -141,6 +143,9 @@ struct jsl_state_effect {
 	uint64_t touched[JSL_STORE_LISTED_MAX + 1];
 	size_t n_touched;
 	uint64_t touched_owner;
+	/* The record with the id `volume` has changed, which is on `disk`. */
+	bool has_disk;
+	uint64_t volume, disk;
 };
 
 static inline bool jsl_state_job_ended(const Store__Job *job)

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_STORE_LEADER_DISKS_H
+#define JSL_STORE_LEADER_DISKS_H
+
+/*
+ * What the connected workers report about their disks for volumes (V1). Nothing of it is
+ * stored. A report ends with the link of its worker.
+ */
+
+#include "app/store/leader/nodes.h"
+
+/** Replaces the last report of the node @n with @report (taken), which may be NULL. */
+void jsl_store__set_disk(struct jsl_store *s, struct jsl_store_node *n,
+			 Store__DiskReport *report);
+
+/** Lets the next page to each worker that reports @disk carry the records of @disk. */
+void jsl_store__disk_changed(struct jsl_store *s, uint64_t disk);
+
+/** A worker other than @except, which may be NULL, that reports @disk; or NULL. */
+const struct jsl_store_node *
+jsl_store__disk_reporter(const struct jsl_store *s, uint64_t disk,
+			 const struct jsl_store_node *except);
+/** The worker that reports @disk, or NULL if there is none or more than one. */
+const struct jsl_store_node *jsl_store__disk_worker(const struct jsl_store *s,
+						    uint64_t disk);
+
+/** The directory of @v as a worker reports it (borrowed), or NULL. */
+Store__VolumeUsage *jsl_store__volume_usage(const struct jsl_store *s,
+					    const Store__Volume *v);
+
+/** True while a new leader may still lack the reports of workers that are up. */
+bool jsl_store__awaits_disks(const struct jsl_store *s);
+
+#endif

@@ -1,0 +1,685 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The store's side of volumes (S49). The disks below stand in for those of the workers:
+ * they follow the records in their catalogs, and report their directories.
+ */
+
+#include "../sim/store/release_steps.h"
+#include "app/store/model/features.h"
+#include "app/store/restore.h"
+#include "app/store/state/volumes.h"
+
+#define GATEWAY	 (&sim.nodes[PEERS])
+#define NODE(id) (&sim.nodes[(id) - 1])
+#define DISK(id) (&disks[(id) - 1])
+#define HOME	 PEERS /* the worker with the most space; it is no voter */
+#define PENDING	 (-1)
+#define GB(n)	 ((uint64_t)(n) << 30)
+#define DIRS_MAX 4
+
+/* ---- the disks ---- */
+
+static struct disk {
+	uint64_t id; /* 0: the worker has none */
+	uint64_t free_bytes, used_bytes;
+	bool is_stuck, is_releasing;
+	struct dir {
+		uint64_t id, generation;
+		uint32_t size_mb;
+		char name[8];
+	} dirs[DIRS_MAX];
+	size_t n_dirs;
+} disks[PEERS];
+
+static void follow_record(struct disk *d, const Store__Volume *v)
+{
+	struct dir *dir = d->dirs;
+
+	while (dir < d->dirs + d->n_dirs && dir->id != v->id)
+		dir++;
+	if (dir < d->dirs + d->n_dirs && jsl_volume_is_deleting(v)) {
+		*dir = d->dirs[--d->n_dirs];
+	} else if (dir == d->dirs + d->n_dirs && v->state == JSL_VOLUME_STATE(CREATING)) {
+		ck_assert_uint_lt(d->n_dirs++, DIRS_MAX);
+		*dir = (struct dir){v->id, v->generation, v->size_mb, ""};
+		snprintf(dir->name, sizeof(dir->name), "%s", v->name);
+	}
+}
+
+static void report(struct sim_node *n, struct disk *d)
+{
+	Store__VolumeUsage each[DIRS_MAX], *list[DIRS_MAX];
+	Store__DiskReport r = STORE__DISK_REPORT__INIT;
+
+	for (size_t i = 0; i < d->n_dirs; i++) {
+		Store__VolumeUsage *u = list[i] = &each[i];
+
+		store__volume_usage__init(u);
+		u->id = d->dirs[i].id;
+		u->generation = d->dirs[i].generation;
+		u->name = d->dirs[i].name;
+		u->path = (char *)"/data";
+		u->size_mb = d->dirs[i].size_mb;
+		JSL_STORE_SET(u, used_bytes, d->used_bytes);
+		JSL_STORE_SET(u, is_releasing, d->is_releasing);
+	}
+	r.disk = d->id;
+	r.free_bytes = d->free_bytes;
+	r.of = list;
+	r.n_of = d->n_dirs;
+	jsl_store_set_disk(n->store, jsl_store_copy(&r.base));
+	sim_arm(n);
+}
+
+static const Store__DiskVolumes *records_at(uint64_t worker)
+{
+	return jsl_catalog_volumes(sim_catalog(NODE(worker)));
+}
+
+static void poll_disks(struct sim_node *none, const struct sim_event *ev)
+{
+	(void)ev;
+	for (uint64_t id = 1; id <= PEERS; id++) {
+		const Store__DiskVolumes *list;
+
+		if (NODE(id)->cluster == NULL || DISK(id)->id == 0)
+			continue;
+		list = DISK(id)->is_stuck ? NULL : records_at(id);
+		for (size_t i = 0; list != NULL && i < list->n_of; i++)
+			follow_record(DISK(id), list->of[i]);
+		report(NODE(id), DISK(id));
+	}
+	sim_later(none, (struct sim_event){.at = MS(20), .fn = poll_disks});
+}
+
+/* Worker 3 has no disk. */
+static void begin_with_disks(void)
+{
+	begin_with_hosts();
+	memset(disks, 0, sizeof(disks));
+	*DISK(1) = (struct disk){.id = 101, .free_bytes = GB(3)};
+	*DISK(2) = (struct disk){.id = 102, .free_bytes = GB(4)};
+	*DISK(HOME) = (struct disk){.id = 104, .free_bytes = GB(40)};
+	poll_disks(NULL, NULL);
+	PASS(3000);
+}
+
+/* ---- steps ---- */
+
+static struct sim_draft *at(const char *path, struct sim_draft *d)
+{
+	d->request.volume = (char *)path;
+	return d;
+}
+
+static struct sim_draft *sized(uint32_t mb, struct sim_draft *d)
+{
+	JSL_STORE_SET(&d->request, volume_mb, mb);
+	return d;
+}
+
+static struct sim_draft *mount_as(const char *key, const char *name)
+{
+	return at("/data", sim_draft_release(key, name, "good 10"));
+}
+
+static void begin_with_volume(void)
+{
+	begin_with_disks();
+	EXPECT(mount_as("owner", "f"), OK);
+}
+
+static struct sim_draft *on_volume(Store__RpcRequest__Kind kind, const char *key,
+				   const char *name)
+{
+	struct sim_draft *d = sim_draft(kind, key);
+
+	d->rpc.name = (char *)name;
+	return d;
+}
+
+static struct sim_draft *resize(const char *key, uint32_t mb)
+{
+	struct sim_draft *d = on_volume(KIND(RESIZE_VOLUME), key, "f");
+
+	JSL_STORE_SET(&d->rpc, volume_mb, mb);
+	return d;
+}
+
+static struct sim_draft *delete_volume(const char *key)
+{
+	return on_volume(KIND(DELETE_VOLUME), key, "f");
+}
+
+static struct sim_draft *adopt_for(const char *owner)
+{
+	struct sim_draft *d = on_volume(KIND(ADOPT_VOLUME), NULL, "f");
+
+	d->rpc.key_name = (char *)owner;
+	return d;
+}
+
+static struct sim_draft *undeploy(void)
+{
+	return named(KIND(DELETE_FUNCTION), NULL, "f");
+}
+
+static const Store__RpcReply *list_for(const char *key)
+{
+	return sim_await(on_volume(KIND(VOLUMES), key, NULL), 0);
+}
+
+static void set_quota(const char *key, uint32_t mb)
+{
+	struct sim_draft *d = sim_draft_key(key);
+
+	JSL_STORE_SET(&d->key, volumes_mb, mb);
+	EXPECT(d, OK);
+}
+
+static const struct jsl_state *state(void)
+{
+	return &sim_leader()->store->state;
+}
+
+static const Store__Volume *record(const char *name)
+{
+	return jsl_state_volume_of(state(), name);
+}
+
+static void keep_code(void *arg, const Store__RpcReply *reply)
+{
+	*(int *)arg = (int)reply->code;
+}
+
+static void launch(struct sim_draft *d, int *code)
+{
+	*code = PENDING;
+	sim_send(GATEWAY, d, 0, keep_code, code);
+	PASS(500);
+}
+
+static void expect_refusal(struct sim_draft *d, Store__Code code, const char *text)
+{
+	const Store__RpcReply *reply = sim_await(d, 0);
+
+	ck_assert_int_eq(reply->code, code);
+	ck_assert_msg(strstr(reply->detail, text) != NULL, "%s", reply->detail);
+}
+
+#define CONFLICT(d, text)    expect_refusal(d, CODE(VOLUME_CONFLICT), text)
+#define UNAVAILABLE(d, text) expect_refusal(d, CODE(VOLUME_UNAVAILABLE), text)
+
+/* Applies @c to a copy of the leader's state, as if it had been overtaken. */
+static Store__Code apply_late(Store__Command *c)
+{
+	jsl_autounref struct jsl_blob *snapshot = jsl_state_save(state());
+	jsl_autorelease Store__Command *copy = jsl_store_copy(&c->base);
+	struct jsl_state_effect effect;
+	struct jsl_state st;
+
+	ck_assert_int_eq(jsl_state_init(&st, 1), 0);
+	ck_assert_int_eq(jsl_state_load(&st, jsl_store_bytes(snapshot)), 0);
+	ck_assert_int_eq(jsl_state_apply(&st, copy, &effect), 0);
+	jsl_state_check(&st);
+	jsl_state_deinit(&st);
+	return effect.code;
+}
+
+/* ---- deployments ---- */
+
+START_TEST(a_deployment_creates_the_volume_and_runs_only_there)
+{
+	const Store__RpcReply *reply;
+	const Store__Endpoint *e;
+
+	begin_with_disks();
+	ck_assert_uint_eq(records_at(HOME)->n_of, 0);
+	ck_assert_ptr_null(records_at(3));
+	reply = sim_await(at("/data/", release("good 10")), 0);
+	ck_assert_int_eq(reply->code, CODE(OK));
+	ck_assert(reply->functions[0]->volume->is_deployed);
+	ck_assert_ptr_nonnull(reply->functions[0]->volume->usage);
+	e = endpoint("f");
+	ck_assert(e->volume->worker == HOME && e->volume->size_mb == 1024);
+	ck_assert(e->max_instances == 1 && (e->needs & JSL_FEATURE_VOLUMES) != 0);
+	ck_assert_str_eq(e->volume->path, "/data");
+	PASS(100);
+	ck_assert(NODE(HOME)->host.adopted == 1 && NODE(1)->host.started == 0);
+	ck_assert(records_at(HOME)->of[0]->was_deployed && records_at(1)->n_of == 0);
+	reply = sim_await(on_volume(KIND(FUNCTIONS), "other", "f"), 0);
+	ck_assert_ptr_null(reply->functions[0]->volume);
+	restart_all();
+	PASS(3000);
+	ck_assert_uint_eq(record("f")->id, DISK(HOME)->dirs[0].id);
+	finish();
+}
+END_TEST
+
+START_TEST(placement_prefers_space_that_is_not_promised)
+{
+	begin_with_disks();
+	DISK(HOME)->free_bytes = GB(5);
+	PASS(100);
+	UNAVAILABLE(sized(3000, mount_as("owner", "f")), "6000 MB of free");
+	EXPECT(sized(2048, mount_as("owner", "f")), OK);
+	EXPECT(forced(mount_as("owner", "g")), OK);
+	ck_assert(record("f")->worker == HOME && record("g")->worker == 2);
+	ck_assert_uint_eq(NODE(2)->host.started, 0);
+	sim.has_hosts = false;
+	UNAVAILABLE(mount_as("owner", "h"), "no worker that can run");
+	finish();
+}
+END_TEST
+
+START_TEST(a_failed_first_deployment_leaves_nothing_behind)
+{
+	int code;
+
+	begin_with_disks();
+	EXPECT(at("/data", release("broken 10")), DOES_NOT_START);
+	DISK(HOME)->is_stuck = true;
+	UNAVAILABLE(mount_as("owner", "f"), "within 30 seconds");
+	DISK(HOME)->is_stuck = false;
+	launch(at("/data", release("good 5000")), &code);
+	sim_crash(sim_leader());
+	PASS(20000);
+	ck_assert_int_eq(code, CODE(OK));
+	ck_assert(state()->volumes.n == 1 && DISK(HOME)->n_dirs == 1);
+	finish();
+}
+END_TEST
+
+START_TEST(only_a_new_path_restarts_the_function)
+{
+	uint64_t revision, id;
+
+	begin_with_disks();
+	EXPECT(release("good 10"), OK);
+	EXPECT(sized(10, patch()), BAD_REQUEST);
+	EXPECT(at("/proc", patch()), BAD_REQUEST);
+	revision = endpoint("f")->revision;
+	EXPECT(at("/data", patch()), OK);
+	id = record("f")->id;
+	EXPECT(at("db", patch()), OK);
+	ck_assert(endpoint("f")->revision == revision + 2 && endpoint("f")->version == 1);
+	EXPECT(sized(10, at("./db", patch())), OK);
+	ck_assert_uint_eq(endpoint("f")->volume->size_mb, 10);
+	EXPECT(resize("owner", 20), OK);
+	ck_assert(endpoint("f")->revision == revision + 2);
+	ck_assert_uint_eq(NODE(HOME)->host.started, 2);
+	EXPECT(release("good 20"), OK);
+	EXPECT(rollback(0), OK);
+	ck_assert(endpoint("f")->volume->id == id &&
+		  endpoint("f")->volume->size_mb == 20);
+	ck_assert_ptr_nonnull(jsl_catalog_find(sim_catalog(GATEWAY), "f", 1)->volume);
+	EXPECT(copy_of("owner", "f", "g"), OK);
+	ck_assert_ptr_null(endpoint("g")->volume);
+	expect_refusal(release("broken 1"), CODE(DOES_NOT_START), "put back");
+	finish();
+}
+END_TEST
+
+START_TEST(the_reply_waits_until_the_undo_is_cleared)
+{
+	int code;
+
+	begin_with_volume();
+	DISK(HOME)->is_releasing = true;
+	launch(release("good 100"), &code);
+	PASS(20000);
+	ck_assert(code == PENDING && endpoint("f")->version == 2);
+	DISK(HOME)->is_releasing = false;
+	PASS(100);
+	ck_assert_int_eq(code, CODE(OK));
+	DISK(HOME)->is_releasing = true;
+	launch(release("good 101"), &code);
+	PASS(31000);
+	ck_assert_int_eq(code, CODE(OK));
+	finish();
+}
+END_TEST
+
+START_TEST(without_the_worker_there_is_no_trial)
+{
+	const Store__RpcReply *reply;
+
+	begin_with_volume();
+	EXPECT(release("good 2"), OK);
+	NODE(HOME)->host.mode = SIM_HOST_FULL;
+	UNAVAILABLE(release("good 3"), "no room");
+	UNAVAILABLE(rollback(0), "no room");
+	UNAVAILABLE(as(KIND(TRY_HANDLER), release("good 3")), "only on the worker");
+	sim_crash(NODE(HOME));
+	PASS(10000);
+	UNAVAILABLE(release("good 3"), "is down");
+	reply = sim_await(on_volume(KIND(FUNCTIONS), "owner", "f"), 0);
+	ck_assert_uint_eq(reply->functions[0]->n_problems, 1);
+	ck_assert_int_eq(reply->functions[0]->problems[0]->code,
+			 JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE));
+	sim_start(NODE(HOME));
+	PASS(5000);
+	reply = sim_await(on_volume(KIND(FUNCTIONS), "owner", "f"), 0);
+	ck_assert_uint_eq(reply->functions[0]->n_problems, 0);
+	finish();
+}
+END_TEST
+
+START_TEST(an_older_gateway_gets_no_function_with_a_volume)
+{
+	struct sim_node *old = &sim.nodes[PEERS + 1];
+
+	begin_with_volume();
+	sim_crash(old);
+	old->omits_format = true;
+	sim_start(old);
+	PASS(5000);
+	ck_assert_ptr_null(jsl_catalog_find(sim_catalog(old), "f", 0));
+	EXPECT(mount_as("owner", "g"), UPGRADING);
+	finish();
+}
+END_TEST
+
+/* ---- refusals ---- */
+
+static struct sim_draft *scheduled(const char *schedule, struct sim_draft *d)
+{
+	d->request.schedule = (char *)schedule;
+	return d;
+}
+
+START_TEST(a_volume_rules_out_other_ways_to_run)
+{
+	struct sim_draft *d;
+
+	begin_with_volume();
+	CONFLICT(move_alias(1), "aliases");
+	CONFLICT(scheduled("@daily", patch()), "schedule");
+	CONFLICT(job_of("owner", "f"), "over HTTP");
+	CONFLICT(as(KIND(CALL), job_of("owner", "f")), "over HTTP");
+	CONFLICT(named(KIND(PUT_FUNCTION), "owner", "f"), "program");
+	d = patch();
+	JSL_STORE_SET(&d->request, max_instances, 2);
+	CONFLICT(d, "max_instances");
+	set_hosting("owner", false);
+	ck_assert_int_eq(endpoint("f")->kind, STORE__ENDPOINT__KIND__PROGRAM);
+	EXPECT(release("good 2"), FORBIDDEN);
+	finish();
+}
+END_TEST
+
+START_TEST(other_ways_to_run_rule_out_a_volume)
+{
+	struct jsl_queue_id job;
+	struct sim_draft *d;
+
+	begin_with_disks();
+	d = scheduled("@daily", release("good 10"));
+	JSL_STORE_SET(&d->request, min_instances, 3);
+	EXPECT(d, OK);
+	CONFLICT(at("/data", patch()), "schedule");
+	EXPECT(move_alias(1), OK);
+	CONFLICT(at("/data", scheduled("", patch())), "aliases");
+	EXPECT(move_alias(0), OK);
+	job = submit_delayed(job_of("owner", "f"));
+	CONFLICT(at("/data", scheduled("", patch())), "jobs");
+	EXPECT(about(KIND(CANCEL), "owner", job), OK);
+	EXPECT(at("/data", scheduled("", patch())), OK);
+	ck_assert(endpoint("f")->min_instances == 1 && endpoint("f")->max_instances == 1);
+	finish();
+}
+END_TEST
+
+START_TEST(the_voters_check_again)
+{
+	Store__Command c = STORE__COMMAND__INIT;
+	int code;
+
+	begin_with_volume();
+	c.volume = (Store__Volume *)record("f");
+	c.kind = STORE__COMMAND__KIND__ABANDON_VOLUME;
+	ck_assert_int_eq(apply_late(&c), CODE(SUPERSEDED));
+	c.kind = STORE__COMMAND__KIND__DELETE_VOLUME;
+	ck_assert_int_eq(apply_late(&c), CODE(SUPERSEDED));
+	EXPECT(undeploy(), OK);
+	send_ahead(delete_volume("owner"));
+	launch(forced(release("good 2")), &code);
+	PASS(2000);
+	ck_assert(code == CODE(OK) && endpoint("f")->volume == NULL);
+	finish();
+}
+END_TEST
+
+START_TEST(a_job_or_a_program_does_not_overtake_a_volume)
+{
+	int code;
+
+	begin_with_volume();
+	EXPECT(undeploy(), OK);
+	EXPECT(delete_volume("owner"), OK);
+	PASS(500);
+	DISK(HOME)->dirs[DISK(HOME)->n_dirs++] = (struct dir){7, 8, 10, "f"};
+	EXPECT(release("good 10"), OK);
+	send_ahead(adopt_for("owner"));
+	sim_send(GATEWAY, named(KIND(PUT_FUNCTION), "owner", "f"), 0, keep_code, &code);
+	EXPECT(job_of("owner", "f"), VOLUME_CONFLICT);
+	PASS(1000);
+	ck_assert_int_eq(code, CODE(VOLUME_CONFLICT));
+	finish();
+}
+END_TEST
+
+/* ---- owners ---- */
+
+START_TEST(the_quota_bounds_the_sum_of_the_sizes)
+{
+	begin_with_volume();
+	set_quota("owner", 1500);
+	ck_assert_pstr_eq(sim_await(mount_as("owner", "g"), 0)->quota, "volumes_mb");
+	EXPECT(resize("owner", 1501), QUOTA);
+	EXPECT(sized(1501, patch()), QUOTA);
+	EXPECT(resize("owner", 0), BAD_REQUEST);
+	set_quota("owner", 1);
+	EXPECT(release("good 2"), OK);
+	DISK(HOME)->used_bytes = (100 << 20) + 1;
+	PASS(100);
+	CONFLICT(resize("owner", 100), "holds 101 MB");
+	CONFLICT(sized(100, patch()), "holds 101 MB");
+	EXPECT(resize("owner", 101), OK);
+	EXPECT(sim_draft_transfer("f", "other"), FORBIDDEN);
+	set_hosting("other", true);
+	set_quota("other", 100);
+	EXPECT(sim_draft_transfer("f", "other"), QUOTA);
+	set_quota("other", 101);
+	EXPECT(sim_draft_transfer("f", "other"), OK);
+	ck_assert(list_for("owner")->n_volumes == 0 && list_for("other")->n_volumes == 1);
+	EXPECT(sized(15000, mount_as(NULL, "g")), OK);
+	finish();
+}
+END_TEST
+
+START_TEST(a_volume_outlives_its_function_and_its_key)
+{
+	char id[17];
+
+	begin_with_volume();
+	set_hosting("other", true);
+	snprintf(id, sizeof(id), "%016" PRIx64, record("f")->id);
+	CONFLICT(delete_volume("owner"), "delete the function");
+	EXPECT(undeploy(), OK);
+	EXPECT(on_volume(KIND(VOLUMES), "owner", id), OK);
+	EXPECT(on_volume(KIND(VOLUMES), "other", id), NOT_FOUND);
+	EXPECT(resize("other", 5), NOT_FOUND);
+	EXPECT(delete_volume("other"), NOT_FOUND);
+	EXPECT(resize("owner", 5), OK);
+	CONFLICT(sim_draft_release(NULL, "f", "good 1"), "API key owner");
+	CONFLICT(owned_by("other", sim_draft_release(NULL, "f", "good 1")),
+		 "API key owner");
+	EXPECT(release("good 2"), OK);
+	ck_assert_uint_eq(endpoint("f")->volume->size_mb, 5);
+	EXPECT(undeploy(), OK);
+	EXPECT(named(KIND(DELETE_KEY), NULL, "owner"), OK);
+	ck_assert(list_for(NULL)->volumes[0]->key_deleted);
+	EXPECT(owned_by("@admin", sim_draft_release(NULL, "f", "good 1")), OK);
+	ck_assert_uint_eq(endpoint("f")->volume->owner, JSL_STATE_ADMIN);
+	finish();
+}
+END_TEST
+
+/* An adopted volume has no deleted version, whose reservation would also keep the name.
+ */
+START_TEST(a_volume_alone_reserves_its_name)
+{
+	begin_with_disks();
+	set_hosting("other", true);
+	DISK(HOME)->dirs[DISK(HOME)->n_dirs++] = (struct dir){7, 8, 10, "f"};
+	PASS(100);
+	EXPECT(adopt_for("owner"), OK);
+	EXPECT(sim_draft_release("other", "f", "good 1"), FORBIDDEN);
+	EXPECT(named(KIND(DELETE_KEY), NULL, "owner"), OK);
+	EXPECT(mount_as("other", "f"), FORBIDDEN);
+	EXPECT(delete_volume(NULL), OK);
+	EXPECT(mount_as("other", "f"), OK);
+	ck_assert(record("f")->id != 7 && state()->owners.n == 2);
+	finish();
+}
+END_TEST
+
+/* ---- disks ---- */
+
+START_TEST(deleting_the_volume_of_a_lost_disk_frees_name_and_quota)
+{
+	begin_with_volume();
+	set_quota("owner", 1024);
+	sim_crash(NODE(HOME));
+	PASS(10000);
+	EXPECT(undeploy(), OK);
+	EXPECT(delete_volume("owner"), OK);
+	EXPECT(mount_as("owner", "f"), OK);
+	ck_assert_uint_eq(state()->volumes.n, 2);
+	sim_start(NODE(HOME));
+	PASS(5000);
+	ck_assert(state()->volumes.n == 1 && DISK(HOME)->n_dirs == 0);
+	DISK(2)->id = 202; /* the directory is now on another disk */
+	PASS(100);
+	EXPECT(undeploy(), OK);
+	EXPECT(delete_volume("owner"), OK);
+	EXPECT(delete_volume("owner"), OK);
+	ck_assert_uint_eq(state()->volumes.n, 1);
+	EXPECT(delete_volume(NULL), OK);
+	ck_assert_uint_eq(state()->volumes.n, 0);
+	finish();
+}
+END_TEST
+
+START_TEST(a_record_follows_its_disk_but_not_a_copy)
+{
+	uint64_t other;
+
+	begin_with_volume();
+	other = sim_leader()->id == 1 ? 2 : 1;
+	*DISK(other) = *DISK(HOME);
+	PASS(5000);
+	ck_assert_uint_eq(records_at(other)->duplicate, HOME);
+	ck_assert_uint_eq(records_at(HOME)->duplicate, other);
+	ck_assert_uint_eq(record("f")->worker, HOME);
+	UNAVAILABLE(release("good 2"), "both have the disk");
+	sim_crash(NODE(HOME));
+	PASS(10000);
+	ck_assert(!records_at(other)->has_duplicate);
+	ck_assert_uint_eq(endpoint("f")->volume->worker, other);
+	EXPECT(release("good 2"), OK);
+	finish();
+}
+END_TEST
+
+START_TEST(a_new_leader_waits_for_all_reports)
+{
+	uint64_t other;
+
+	begin_with_volume();
+	other = sim_leader()->id == 1 ? 2 : 1;
+	*DISK(other) = *DISK(HOME);
+	PASS(100);
+	sim_crash(sim_leader());
+	sim_crash(NODE(HOME));
+	while (sim_leader() == NULL || sim_leader()->store->session.number == 0)
+		PASS(100);
+	PASS(1500);
+	ck_assert_uint_eq(record("f")->worker, HOME);
+	PASS(5000);
+	ck_assert_uint_eq(record("f")->worker, other);
+	finish();
+}
+END_TEST
+
+START_TEST(only_administrators_see_adopt_and_delete_unclaimed_volumes)
+{
+	uint64_t revision;
+
+	begin_with_disks();
+	EXPECT(release("good 10"), OK);
+	revision = endpoint("f")->revision;
+	DISK(HOME)->dirs[DISK(HOME)->n_dirs++] = (struct dir){7, 8, 10, "f"};
+	DISK(HOME)->dirs[DISK(HOME)->n_dirs++] = (struct dir){5, 6, 10, "f"};
+	PASS(100);
+	ck_assert(list_for(NULL)->volumes[1]->is_unclaimed);
+	ck_assert_uint_eq(list_for("owner")->n_volumes, 0);
+	EXPECT(adopt_for("owner"), AMBIGUOUS);
+	EXPECT(on_volume(KIND(DELETE_VOLUME), NULL, "0000000000000005"), OK);
+	PASS(500);
+	ck_assert(DISK(HOME)->n_dirs == 1 && state()->volumes.n == 0);
+	EXPECT(on_volume(KIND(ADOPT_VOLUME), "owner", "f"), FORBIDDEN);
+	CONFLICT(adopt_for(NULL), "another owner");
+	EXPECT(adopt_for("nobody"), NOT_FOUND);
+	EXPECT(adopt_for("owner"), OK);
+	ck_assert_uint_eq(endpoint("f")->volume->generation, 8);
+	ck_assert_uint_gt(endpoint("f")->revision, revision);
+	CONFLICT(adopt_for("owner"), "not unclaimed");
+	finish();
+}
+END_TEST
+
+START_TEST(a_restore_keeps_attached_records_and_deletes_no_data)
+{
+	jsl_autounref struct jsl_blob *snapshot = NULL;
+	struct jsl_restored restored;
+	struct jsl_state st;
+	int code;
+
+	begin_with_volume();
+	launch(at("/data", sim_draft_release("owner", "g", "good 1000")), &code);
+	ck_assert_uint_eq(state()->volumes.n, 2);
+	snapshot = jsl_state_save(state());
+	ck_assert_int_eq(jsl_store_restore(jsl_store_bytes(snapshot), 1, 1, &restored),
+			 0);
+	ck_assert_int_eq(jsl_state_init(&st, 2), 0);
+	ck_assert_int_eq(jsl_state_load(&st, jsl_store_bytes(restored.snapshot)), 0);
+	jsl_state_check(&st);
+	ck_assert_uint_eq(st.volumes.n, 1);
+	ck_assert_uint_eq(jsl_state_volume_of(&st, "f")->generation,
+			  record("f")->generation);
+	jsl_state_deinit(&st);
+	jsl_blob_unref(restored.snapshot);
+	PASS(1000);
+	jsl_catalog_event(sim_catalog(NODE(HOME)), 0, JSL_SERVICE_NEW_HISTORY);
+	ck_assert_ptr_null(records_at(HOME));
+	finish();
+}
+END_TEST
+
+SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
+	   placement_prefers_space_that_is_not_promised,
+	   a_failed_first_deployment_leaves_nothing_behind,
+	   only_a_new_path_restarts_the_function,
+	   the_reply_waits_until_the_undo_is_cleared,
+	   without_the_worker_there_is_no_trial,
+	   an_older_gateway_gets_no_function_with_a_volume,
+	   a_volume_rules_out_other_ways_to_run, other_ways_to_run_rule_out_a_volume,
+	   the_voters_check_again, a_job_or_a_program_does_not_overtake_a_volume,
+	   the_quota_bounds_the_sum_of_the_sizes,
+	   a_volume_outlives_its_function_and_its_key, a_volume_alone_reserves_its_name,
+	   deleting_the_volume_of_a_lost_disk_frees_name_and_quota,
+	   a_record_follows_its_disk_but_not_a_copy, a_new_leader_waits_for_all_reports,
+	   only_administrators_see_adopt_and_delete_unclaimed_volumes,
+	   a_restore_keeps_attached_records_and_deletes_no_data)
