@@ -20,13 +20,6 @@ static const struct {
 	RESERVED("/proc"), RESERVED("/sbin"),  RESERVED("/sys"),   RESERVED("/usr"),
 };
 
-bool jsl_volume_path_is_in(const char *path, const char *dir)
-{
-	size_t len = strlen(dir);
-
-	return strncmp(path, dir, len) == 0 && (path[len] == '\0' || path[len] == '/');
-}
-
 void jsl_volume_path_clean(const char *path, char ret_clean[JSL_VOLUME_PATH_SIZE])
 {
 	size_t n = 0;

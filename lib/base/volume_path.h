@@ -9,6 +9,7 @@
  */
 
 #include <stdbool.h>
+#include <string.h>
 
 #include <jsl/volume.h>
 
@@ -24,6 +25,11 @@ const char *jsl_volume_path_check(const char *path);
 void jsl_volume_path_clean(const char *path, char ret_clean[JSL_VOLUME_PATH_SIZE]);
 
 /** True if @path is @dir or lies below it. Neither ends with a slash. */
-bool jsl_volume_path_is_in(const char *path, const char *dir);
+static inline bool jsl_volume_path_is_in(const char *path, const char *dir)
+{
+	size_t len = strlen(dir);
+
+	return strncmp(path, dir, len) == 0 && (path[len] == '\0' || path[len] == '/');
+}
 
 #endif

@@ -39,6 +39,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/stream_frames.c \
 	%D%/instance/streamed.c %D%/instance/streamed.h \
 	%D%/instance/streams.c %D%/instance/streams.h \
+	%D%/instance/volume.c \
 	%D%/job/application.c %D%/job/application.h \
 	%D%/job/classes.c %D%/job/classes.h \
 	%D%/job/compile.c %D%/job/compile.h \
@@ -53,6 +54,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/job/spec.c %D%/job/spec.h \
 	%D%/job/start_clock.c %D%/job/start_clock.h \
 	%D%/job/unpacker.c %D%/job/unpacker.h \
+	%D%/job/volume.c %D%/job/volume.h \
 	%D%/jvm/command.c %D%/jvm/command.h \
 	%D%/jvm/command_args.c \
 	%D%/jvm/command_bwrap.c \
@@ -110,6 +112,8 @@ pkglibexec_PROGRAMS += %D%/jsl-box
 	%D%/box/denials.c %D%/box/filter_refusals.c \
 	%D%/box/drop.c %D%/box/sleep.c %D%/box/reached.c %D%/box/watchers.c \
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \
+	%D%/box/filter_volume.c %D%/box/keep.c %D%/box/pause.c %D%/box/syncs.c \
+	%D%/box/volume.c \
 	%D%/box/collect.c %D%/box/fingerprint.c lib/base/siphash.c \
 	%D%/box/filter_sockets.c %D%/box/network.c %D%/box/routes.c %D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)

@@ -99,6 +99,8 @@ static bool is_due(const struct jsl_runner *r, const struct jsl_runner_job *job,
 		return false;
 	if (kind == JSL_VM_COMPILER)
 		return job->state <= JSL_JOB_TO_COMPILE;
+	if (job->is_paused || jsl_runner__job_volume_is_used(job))
+		return false;
 	return job->state == JSL_JOB_TO_RUN ||
 	       (job->state < JSL_JOB_TO_RUN && r->pool.fitness.backoff_ms == 0);
 }
@@ -158,14 +160,23 @@ void jsl_runner__start_failed(void *arg, struct jsl_runner__vm *vm, bool rejecte
 	}
 }
 
-/** Free the JVMs and the bundles that are no longer needed. */
+/** Stop the JVMs and free the bundles that are no longer needed. */
 static void tidy(struct jsl_runner *r)
 {
-	jsl_runner__vms_reap(&r->vms);
 	jsl_runner__prewarm_trim(r);
 	jsl_runner__unpackers_tidy(&r->jobs);
 	jsl_runner__bundles_tidy(&r->bundles);
 	jsl_runner__pool_stop_evicted(&r->pool);
+}
+
+static void notice_waits(struct jsl_runner *r)
+{
+	jsl_list_foreach (it, &r->jobs.active) {
+		struct jsl_runner_job *job = jsl_runner__job_of(it);
+
+		if (job->state == JSL_JOB_TO_RUN && job->type->on_wait != NULL)
+			job->type->on_wait(job);
+	}
 }
 
 /** Report a change of fitness. Returns false if the callback freed the runner. */
@@ -225,14 +236,27 @@ static bool tell_news(struct jsl_runner *r)
 	return !gone;
 }
 
+/** A job is not delivered while one of its processes could write to its volume. */
+static struct jsl_runner_job *pop_finished(struct jsl_runner *r)
+{
+	jsl_list_foreach (it, &r->jobs.finished) {
+		struct jsl_runner_job *job = jsl_runner__job_of(it);
+
+		if (!jsl_runner__job_volume_is_used(job)) {
+			jsl_list_remove(&job->link);
+			return job;
+		}
+	}
+	return NULL;
+}
+
 /** Call back for the finished jobs. Returns false if a callback freed the runner. */
 static bool deliver(struct jsl_runner *r)
 {
+	struct jsl_runner_job *job;
 	bool gone = false;
 
-	while (!gone && !jsl_list_empty(&r->jobs.finished)) {
-		struct jsl_runner_job *job =
-			jsl_runner__job_of(jsl_list_pop_front(&r->jobs.finished));
+	while (!gone && (job = pop_finished(r)) != NULL) {
 		struct jsl_result *result = &job->result.value;
 		const char *layers[JSL_RUNNER__LAYERS_MAX];
 
@@ -254,6 +278,7 @@ void jsl_runner__work(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
+	jsl_runner__vms_reap(&r->vms); /* first, because a job may wait for its volume */
 	admit(r);
 	gather(r);
 	if (r->jobs.lost)
@@ -262,6 +287,7 @@ void jsl_runner__work(evutil_socket_t fd, short what, void *arg)
 	hand_over(r);
 	start_wanted(r);
 	tidy(r);
+	notice_waits(r);
 	/* Fitness comes before the results, because a result brings the next job. */
 	if (tell_fitness(r) && tell_news(r) && deliver(r))
 		jsl_runner__prewarm_refill(r);

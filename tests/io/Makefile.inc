@@ -180,6 +180,13 @@ c_tests += %D%/test_runner_starts
 %C%_test_runner_starts_SOURCES = %D%/test_runner_starts.c $(instance_fixture)
 c_tests += %D%/test_runner_streaming
 %C%_test_runner_streaming_SOURCES = %D%/test_runner_streaming.c $(instance_fixture)
+volume_fixture = %D%/volume_fixture.h %D%/remove_dir.h $(instance_fixture)
+c_tests += %D%/test_runner_pause %D%/test_runner_volume %D%/test_runner_volume_limits \
+	%D%/test_runner_volume_places
+%C%_test_runner_pause_SOURCES = %D%/test_runner_pause.c $(volume_fixture)
+%C%_test_runner_volume_SOURCES = %D%/test_runner_volume.c $(volume_fixture)
+%C%_test_runner_volume_limits_SOURCES = %D%/test_runner_volume_limits.c $(volume_fixture)
+%C%_test_runner_volume_places_SOURCES = %D%/test_runner_volume_places.c $(volume_fixture)
 c_tests += %D%/test_runner_uptime
 %C%_test_runner_uptime_SOURCES = %D%/test_runner_uptime.c $(instance_fixture) $(fake_clock)
 c_tests += %D%/test_runner_image

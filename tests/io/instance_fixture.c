@@ -17,6 +17,14 @@
 #include "instance_fixture.h"
 #include "runner/box/box_proto.h"
 
+static void on_needs_volume(void *arg)
+{
+	struct instance *t = arg;
+
+	ck_assert(!t->needs_volume && !t->ready && !t->ended);
+	t->needs_volume = true;
+}
+
 static void on_ready(void *arg)
 {
 	struct instance *t = arg;
@@ -170,6 +178,8 @@ void instance_begin_spec(struct instance *t, struct fixture *f,
 	opts.max_streams = t->opts.max_streams;
 	opts.hibernate = t->opts.hibernate;
 	opts.is_candidate = t->opts.is_candidate;
+	opts.volume_path = t->opts.volume_path;
+	opts.on_needs_volume = on_needs_volume;
 	opts.on_asleep = on_asleep;
 	opts.on_awake = on_awake;
 	opts.on_log = on_log;

@@ -40,7 +40,7 @@ struct instance {
 	struct fixture *f;
 	struct jsl_instance *i;
 	struct jsl_instance_opts opts; /* of the next start */
-	bool ready, draining, ended, unhealthy;
+	bool needs_volume, ready, draining, ended, unhealthy;
 	char health[128], degraded[128]; /* the last reasons */
 	int n_open;
 	enum jsl_status status; /* of the end */

@@ -63,7 +63,8 @@ c_tests += %D%/test_box_filter %D%/test_runner_judgement %D%/test_runner_sockets
 %C%_test_runner_health_LDADD = lib/app/store/libjsl-store.la $(LDADD)
 %C%_test_box_filter_SOURCES = %D%/test_box_filter.c lib/runner/box/filter.c \
 	lib/runner/box/filter_application.c lib/runner/box/filter_refusals.c \
-	lib/runner/box/filter_sockets.c lib/runner/box/filter_table.c
+	lib/runner/box/filter_sockets.c lib/runner/box/filter_table.c \
+	lib/runner/box/filter_volume.c
 %C%_test_box_filter_CFLAGS = $(AM_CFLAGS) $(SECCOMP_CFLAGS)
 %C%_test_box_filter_LDADD = $(LDADD) $(SECCOMP_LIBS)
 c_tests += %D%/test_box_instance %D%/test_cluster_timeouts

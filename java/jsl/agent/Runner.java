@@ -63,6 +63,7 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 	private final Map<String, String> variables = new HashMap<>();
 	private final List<byte[]> files = new ArrayList<>();
 	private final List<JobFiles.Stored> stored = new ArrayList<>();
+	private String volume; /* below the working directory; null: none is there */
 	private final Archive archive = new Archive();
 	private final Deployment deployment = new Deployment();
 	private String mainClass; /* null: look for one */
@@ -223,6 +224,8 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 		} else if (tag == Frame.STORED_PATH) {
 			stored.get(stored.size() - 1).path =
 				new File(new String(value, StandardCharsets.UTF_8));
+		} else if (tag == Frame.VOLUME) {
+			volume = new String(value, StandardCharsets.UTF_8);
 		} else if (tag == Frame.JAVA_AGENT) {
 			agents.add(new String(value, StandardCharsets.UTF_8));
 		} else if (tag == Frame.CHECK) {
@@ -236,13 +239,14 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 	}
 
 	private void writeFiles(InputStream in) throws IOException {
-		Frame failure = files.isEmpty() ? null : JobFiles.write(files, in, archive.isDirectory);
+		Frame failure = files.isEmpty() ? null
+			: JobFiles.write(files, in, archive.isDirectory, volume);
 
 		if (failure == null && !stored.isEmpty())
-			failure = JobFiles.link(stored);
+			failure = JobFiles.link(stored, volume);
 		if (failure == null && handler != null && archive.task != null && !archive.isDirectory &&
-				files.size() + stored.size() > 0)
-			failure = JobFiles.linkPacked(archive.task);
+				(files.size() + stored.size() > 0 || volume != null))
+			failure = JobFiles.linkPacked(archive.task, volume);
 		if (failure != null)
 			end(failure);
 	}

@@ -29,10 +29,16 @@ struct box_opts {
 	 * start.
 	 */
 	bool application;
-	bool twin;	     /* java may start a twin, to hibernate */
-	const char *dir;     /* the working directory; NULL: the usual one */
-	const char *view;    /* java gets a writable view of this tree; NULL: none */
-	uint64_t disk_bytes; /* of /tmp */
+	bool twin;	  /* java may start a twin, to hibernate */
+	const char *dir;  /* the working directory; NULL: the usual one */
+	const char *view; /* java gets a writable view of this tree; NULL: none */
+	bool sealed;	  /* the view only provides the place of the volume */
+	bool syncs;	  /* the filter passes fsync and its relatives to jsl-box */
+	/* Its place: absolute in a sandbox, and otherwise relative. NULL: it has none. */
+	const char *volume;
+	const char *volume_source; /* only without a sandbox: its directory */
+	uint64_t reserve_bytes;	   /* of the volume's disk */
+	uint64_t disk_bytes;	   /* of /tmp */
 	uint64_t inodes;
 	uint64_t processes; /* includes the threads of the JVM itself */
 	uint64_t files;	    /* only for an application, or a server with streams */
@@ -100,8 +106,8 @@ pid_t box_start(const struct box_opts *o, int ranges, int *ret_listener);
 
 /**
  * Load the filter for this process and its children: calls outside the table are denied.
- * o->sockets and o->application each add a table. Returns 0 with a descriptor that
- * receives the denied calls, or -errno.
+ * o->sockets, o->application and o->volume each add a table. Returns 0 with a descriptor
+ * that receives the denied calls, or -errno.
  */
 int box_filter_load(const struct box_opts *o, int *ret_listener);
 
@@ -153,14 +159,32 @@ int box_denials_report(struct box_denials *d, const struct box_opts *o,
  */
 bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret_usage);
 
+struct box_process {
+	pid_t pid;
+	bool is_java;
+	bool borrows_memory; /* from java, where that memory is counted */
+};
+
+/** Adds one process to @sum. A process that has ended meanwhile counts as nothing. */
+typedef void (*box_add_fn)(const struct box_process *p, void *sum);
+
+/** Call @add for the processes of box_measure(). Returns as that function does. */
+bool box_add_all(const struct box_opts *o, pid_t java, box_add_fn add, void *sum);
+
+/** Read the start of a file of the process @pid. The text is empty after an error. */
+void box_read_proc(pid_t pid, const char *file, char *text, size_t size);
+
+/** Returns the next process or thread in @dir other than jsl-box, or 0 at its end. */
+pid_t box_next_id(DIR *dir);
+
 /** Count the lines of a file in /proc that contain @word, but no more than @max. */
 uint32_t box_count_lines(const char *path, const char *word, uint32_t max);
 
 /** Add up the pages that these processes share with no other box. */
 uint64_t box_private_bytes(const struct box_opts *o, pid_t java);
 
-/** True if @thread is running, or waiting for a processor. */
-bool box_is_runnable(pid_t thread);
+/** The state of @thread as in proc(5), such as 'R' for runnable; 'X' if it is gone. */
+char box_thread_state(pid_t thread);
 
 /** True if both processes have one address space. A failure also sets errno. */
 bool box_shares_memory(pid_t a, pid_t b);
@@ -189,6 +213,9 @@ bool box_locks_serve(const struct box_call *call);
 
 /** True if the sandbox has more than JSL_BOX_LOCKS_MAX locks. This takes milliseconds. */
 bool box_has_too_many_locks(void);
+
+/** If @call syncs a file, let it continue and return true. @gauges may be NULL. */
+bool box_syncs_serve(const struct box_call *call, struct jsl_box_gauges *gauges);
 
 /** The inotify instances of an application. */
 struct box_watchers {
@@ -259,6 +286,7 @@ struct box_instance {
 	uint64_t ends;	      /* the gauge at the last look */
 	struct box_look mark; /* the CPU time counts from here */
 	bool has_woken;	      /* since the last look */
+	bool is_paused;	      /* a thaw takes effect only when the pause ends */
 	int frozen_look_ms;   /* the pause before the next look; 0: not frozen */
 	uint64_t frozen_cpu_us, seen_cpu_us; /* at the freeze, and at the last look */
 };
@@ -336,6 +364,60 @@ enum jsl_box_hit box_sleep_look(struct box_sleep *s, const struct box_look *look
 
 /** Continue after all reports of waitpid(). */
 void box_sleep_step(struct box_sleep *s, uint64_t now_us);
+
+enum { BOX_PAUSES_MAX = 32 };
+
+/** The pauses of an instance. It starts as all zeros. */
+struct box_pause {
+	uint32_t serial;  /* of the last PAUSE */
+	int look_ms;	  /* between two looks at the threads; 0: no response is due */
+	uint64_t look_us; /* the time of the next look */
+	uint64_t n;	  /* pauses that have ended */
+	struct {
+		uint64_t from_us, to_us; /* CLOCK_MONOTONIC */
+	} recent[BOX_PAUSES_MAX];
+};
+
+/* The runner's messages. @classes is the result of box_set_up(). */
+void box_pause_begin(struct box_pause *p, const struct box_sleep *s, uint32_t serial);
+void box_pause_end(struct box_pause *p, const struct box_sleep *s, int classes);
+
+/** Stop the processes, and respond when that is done. Repeat this after p->look_ms. */
+void box_pause_step(struct box_pause *p, const struct box_sleep *s, uint64_t now_us);
+
+/** Create the missing directories above @path, in a tree that has no links. */
+void box_make_parents(const char *path);
+
+/** In a sandbox: move the volume to its place, after /tmp and the view are mounted. */
+void box_mount_volume(const struct box_opts *o);
+
+/** Without a sandbox: link the volume into the empty working directory. */
+void box_link_volume(const struct box_opts *o);
+
+/** The checks of a volume. */
+struct box_volume {
+	int fd;		  /* -1: the box has no volume */
+	uint64_t scan_us; /* the time of the next search for deleted files */
+	bool is_low;	  /* the free space is below the reserve; since then: */
+	uint64_t most_free_bytes, taken_bytes;
+	uint64_t written_bytes; /* by all processes, at the last check */
+};
+
+/** Call this after box_set_up(), and before java starts. */
+void box_volume_init(struct box_volume *v, const struct box_opts *o);
+
+/** True if the box keeps writing although the free space is below the reserve. */
+bool box_volume_takes_reserve(struct box_volume *v, const struct box_opts *o, pid_t java);
+
+/** Update the gauge of the deleted files, if that is due. The box must be an instance. */
+void box_volume_gauge(struct box_volume *v, const struct box_sleep *sleep,
+		      uint64_t now_us);
+
+/** Tell the keeper which process it has to wait for. */
+void box_greet_keeper(void);
+
+/** Be the keeper of a volume. Returns the exit status. */
+int box_keep(void);
 
 /**
  * Open the files that the file @names lists, below the working directory. No process of

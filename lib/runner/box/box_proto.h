@@ -18,6 +18,12 @@
  *
  * If the drop fails, or if java continues before RESUME, jsl-box kills java. EXITED then
  * replaces the response.
+ *
+ * Pauses
+ *
+ * PAUSE stops all processes, and PAUSED follows when they have stopped, unless UNPAUSE
+ * comes first. Both are valid at any time, in turn. All other messages keep their effects
+ * and responses, except that THAW and RESUME continue no process before UNPAUSE.
  */
 
 #include <assert.h>
@@ -43,9 +49,11 @@ enum {
 	JSL_BOX_FD_PASSWD = 13,
 	JSL_BOX_FD_GROUP = 14,
 	JSL_BOX_FD_ENVIRONMENT = 15, /* NAME=VALUE, each with a NUL */
-	JSL_BOX_FD_TWIN = 16 /* only with JSL_BOX_TWIN: jsl-twin.so, read by bwrap */
+	JSL_BOX_FD_TWIN = 16,  /* only with JSL_BOX_TWIN: jsl-twin.so, read by bwrap */
+	JSL_BOX_FD_KEEPER = 17 /* only with a volume: the keeper's JSL_BOX_FD_CONTROL */
 };
 
+#define JSL_BOX_KEEP	 "keep"		 /* the mode of keep.c */
 #define JSL_BOX_FEED	 "feed"		 /* the mode of runner/files/feed.h */
 #define JSL_BOX_SPOOL	 "spool"	 /* the mode of runner/files/spool.h */
 #define JSL_BOX_SWEEP	 "sweep"	 /* the mode of runner/files/tempdir.h */
@@ -66,6 +74,12 @@ enum {
 #define JSL_BOX_TWIN	    "twin"	  /* only for a sandbox: java loads jsl-twin.so */
 #define JSL_BOX_OPEN_FILES  "files="	  /* and the limit, if it is known at the start */
 
+#define JSL_BOX_VOLUME	"volume="  /* and then box_opts.volume */
+#define JSL_BOX_SOURCE	"source="  /* and then box_opts.volume_source */
+#define JSL_BOX_RESERVE "reserve=" /* and then box_opts.reserve_bytes, unless 0 */
+#define JSL_BOX_SEALED	"sealed"   /* the view is read-only */
+#define JSL_BOX_SYNCS	"syncs"	   /* see syncs.c */
+
 #define JSL_BOX_VARIABLES_MAX 64
 #define JSL_BOX_LISTENERS_MAX 32
 #define JSL_BOX_COLLECT_MAX   16
@@ -80,6 +94,9 @@ enum {
 /* The directory of a job's classes: in a sandbox, and in the mode "directory". */
 #define JSL_BOX_CLASSES	       "/jsl/classes"
 #define JSL_BOX_CLASSES_BESIDE "../classes"
+#define JSL_BOX_PAUSES	       ".pauses" /* a file there; see pause.c */
+
+#define JSL_BOX_VOLUME_STAGE "/jsl/volume" /* see volume.c */
 
 enum jsl_box_type {
 	/* to jsl-box */
@@ -99,6 +116,8 @@ enum jsl_box_type {
 	JSL_BOX_SUSPEND, /* the response is SUSPENDED */
 	JSL_BOX_DROP,	 /* it has a file in memory with an array of jsl_box_range */
 	JSL_BOX_RESUME,	 /* the response is RESUMED */
+	JSL_BOX_PAUSE,	 /* the response is PAUSED */
+	JSL_BOX_UNPAUSE,
 	/* from jsl-box */
 	JSL_BOX_LISTENING,     /* it has a descriptor for each JSL_BOX_LISTEN, in order */
 	JSL_BOX_STARTED,       /* every layer is set up; java starts now */
@@ -110,6 +129,7 @@ enum jsl_box_type {
 	JSL_BOX_SUSPENDED,     /* without an obstacle, it has the descriptors below */
 	JSL_BOX_DROPPED,       /* the memory is free, and the twin has exited */
 	JSL_BOX_RESUMED,
+	JSL_BOX_PAUSED,
 	JSL_BOX_EXITED /* the last message; it has a descriptor for each FOUND_FILE */
 };
 
@@ -164,6 +184,7 @@ enum jsl_box_hit {
 	JSL_BOX_HIT_FROZEN, /* a frozen instance used CPU time */
 	JSL_BOX_HIT_SOCKETS,
 	JSL_BOX_HIT_LOCKS,
+	JSL_BOX_HIT_RESERVE,   /* it kept writing to its volume on a nearly full disk */
 	JSL_BOX_HIT_CONTINUED, /* java ran between SUSPENDED and RESUME */
 	JSL_BOX_HIT_TWIN /* it exceeded its time, or left memory or a process behind */
 };
@@ -232,6 +253,7 @@ struct jsl_box_message {
 	uint32_t is_new_call;	   /* DENIED: 0 if only the command is new */
 	uint32_t limit;		   /* REACHED: enum jsl_box_limit */
 	uint32_t obstacle;	   /* SUSPENDED: enum jsl_box_obstacle */
+	uint32_t serial;	   /* PAUSE, and its PAUSED */
 	uint8_t found[JSL_BOX_COLLECT_MAX]; /* EXITED: each an enum jsl_box_found */
 	/*
 	 * NUL-terminated. FAILED: the layer. DENIED: the call. EXITED: the last denied
@@ -276,9 +298,11 @@ struct jsl_box_gauges {
 	/* from jsl-box */
 	uint64_t memory_bytes; /* private pages and files */
 	uint64_t peak_bytes;
-	uint64_t cpu_us;      /* of the whole box so far; it never falls */
-	uint64_t runnable_us; /* the time of the start with a runnable thread */
-	uint64_t starved_us;  /* the part of it that an idle machine would save */
+	uint64_t cpu_us;	 /* of the whole box so far; it never falls */
+	uint64_t runnable_us;	 /* the time of the start with a runnable thread */
+	uint64_t starved_us;	 /* the part of it that an idle machine would save */
+	uint64_t unlinked_bytes; /* of deleted files on the volume that are in use */
+	uint64_t has_synced;	 /* 1: it has synced a temporary file */
 	char denied_last[JSL_BOX_NAME_SIZE]; /* written before the call fails; "": none */
 };
 

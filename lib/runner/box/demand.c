@@ -11,8 +11,6 @@
 
 #include <sched.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <unistd.h>
 
 #include "base/util.h"
 
@@ -20,20 +18,6 @@ enum {
 	SEARCH_THREADS = 12, /* for each sample */
 	FORGET_US = 1000000
 };
-
-/** Returns the next entry of @dir that is a number, or 0 at its end. */
-static pid_t next_id(DIR *dir)
-{
-	const struct dirent *entry;
-
-	while (dir != NULL && (entry = readdir(dir)) != NULL) {
-		pid_t id = (pid_t)strtol(entry->d_name, NULL, 10);
-
-		if (id > 0 && id != getpid())
-			return id;
-	}
-	return 0;
-}
 
 static void close_dir(DIR **dir)
 {
@@ -44,12 +28,12 @@ static void close_dir(DIR **dir)
 
 static void open_next_process(struct box_demand *d)
 {
-	pid_t pid = next_id(d->processes);
+	pid_t pid = box_next_id(d->processes);
 	char path[32];
 
 	if (pid == 0 && d->processes != NULL) {
 		rewinddir(d->processes);
-		pid = next_id(d->processes);
+		pid = box_next_id(d->processes);
 	}
 	snprintf(path, sizeof(path), "/proc/%d/task", (int)(pid != 0 ? pid : d->java));
 	close_dir(&d->threads);
@@ -73,11 +57,11 @@ static void remember(struct box_demand *d, pid_t id, uint64_t now_us)
 static void search(struct box_demand *d, uint64_t now_us)
 {
 	for (int i = 0; i < SEARCH_THREADS; i++) {
-		pid_t id = next_id(d->threads);
+		pid_t id = box_next_id(d->threads);
 
 		if (id == 0)
 			open_next_process(d);
-		else if (box_is_runnable(id))
+		else if (box_thread_state(id) == 'R')
 			remember(d, id, now_us);
 	}
 }
@@ -90,7 +74,7 @@ static uint64_t count_runnable(struct box_demand *d, uint64_t now_us)
 	for (size_t i = 0; i < JSL_COUNT(d->busy) && n < d->cores; i++) {
 		struct box_busy_thread *thread = &d->busy[i];
 
-		if (thread->id != 0 && box_is_runnable(thread->id)) {
+		if (thread->id != 0 && box_thread_state(thread->id) == 'R') {
 			thread->seen_us = now_us;
 			n++;
 		} else if (now_us - thread->seen_us > FORGET_US) {

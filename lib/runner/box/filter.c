@@ -2,7 +2,7 @@
 /*
  * The system-call filter: loads the table into the kernel and answers calls outside it.
  * Such a call waits until jsl-box has let it fail (denials.c), except for the
- * calls of applications in locks.c and watchers.c. jsl-box never reads the memory of a
+ * calls in locks.c, syncs.c and watchers.c. jsl-box never reads the memory of a
  * program, which the program could change meanwhile.
  */
 
@@ -12,6 +12,7 @@
 #include "filter_table.h"
 
 #include <errno.h>
+#include <linux/falloc.h>
 #include <linux/seccomp.h>
 #include <seccomp.h>
 #include <stdio.h>
@@ -28,6 +29,7 @@ enum {
 
 /** A filter under construction. After the first error nothing more is added. */
 struct draft {
+	const struct box_opts *opts;
 	scmp_filter_ctx filter;
 	int err;
 };
@@ -94,11 +96,21 @@ static void add_option(struct draft *d, const struct box_option *o, bool server)
 		    JSL_COUNT(tests), tests);
 }
 
+/** True if this box does not simply allow @call, although its table does. */
+static bool is_special(const struct box_opts *o, const char *call)
+{
+	if (strcmp(call, "fallocate") == 0)
+		return o->volume != NULL;
+	return o->syncs && (strcmp(call, "fsync") == 0 ||
+			    strcmp(call, "fdatasync") == 0 || strcmp(call, "msync") == 0);
+}
+
 static void add_table(struct draft *d, const struct box_table *t, bool server)
 {
 	for (size_t i = 0; i < t->n_groups; i++)
 		for (const char *const *c = t->groups[i].calls; *c != NULL; c++)
-			add(d, SCMP_ACT_ALLOW, *c, 0, NULL);
+			if (!is_special(d->opts, *c))
+				add(d, SCMP_ACT_ALLOW, *c, 0, NULL);
 	for (size_t i = 0; i < t->n_conditions; i++) {
 		const struct box_condition *c = &t->conditions[i];
 		struct scmp_arg_cmp test = masked(c->arg, c->mask, c->value);
@@ -133,9 +145,27 @@ static void add_sockets(struct draft *d, bool server)
 	}
 }
 
+/**
+ * fallocate could fill the disk between two checks, so it may only free space. Callers
+ * know this error from other file systems, and write the blocks instead.
+ */
+static void add_volume(struct draft *d)
+{
+	struct scmp_arg_cmp mode = {.arg = 1,
+				    .op = SCMP_CMP_EQ,
+				    .datum_a =
+					    FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE};
+
+	add(d, SCMP_ACT_ALLOW, "fallocate", 1, &mode);
+	mode.op = SCMP_CMP_NE;
+	add(d, SCMP_ACT_ERRNO(EOPNOTSUPP), "fallocate", 1, &mode);
+	if (!d->opts->application)
+		add_table(d, &box_volume_table, false);
+}
+
 int box_filter_load(const struct box_opts *o, int *ret_listener)
 {
-	struct draft d = {.filter = seccomp_init(SCMP_ACT_NOTIFY)};
+	struct draft d = {.opts = o, .filter = seccomp_init(SCMP_ACT_NOTIFY)};
 
 	if (d.filter == NULL)
 		return -ENOMEM;
@@ -151,6 +181,8 @@ int box_filter_load(const struct box_opts *o, int *ret_listener)
 		add_sockets(&d, o->server);
 	if (o->application)
 		add_table(&d, &box_application_table, o->server);
+	if (o->volume != NULL)
+		add_volume(&d);
 	if (d.err == 0)
 		d.err = seccomp_load(d.filter);
 	if (d.err != 0)

@@ -51,12 +51,6 @@ static const struct box_group groups[] = {
 	 BOX_CALLS("capget", "ioprio_get", "sched_getattr", "sched_rr_get_interval")},
 };
 
-/*
- * tmpfs counts user attributes against its limit of files, but not ACLs. The filter
- * cannot tell them apart, so it allows only values of less than 1024 bytes.
- */
-#define LONG_VALUE (~UINT64_C(1023))
-
 static const struct box_condition conditions[] = {
 	{"fcntl", 1, BOX_WHOLE, F_SETLK, "FileChannel.tryLock() and embedded databases"},
 	{"fcntl", 1, BOX_WHOLE, F_GETLK, "SQLite looks for other writers"},
@@ -75,9 +69,9 @@ static const struct box_condition conditions[] = {
 	{"prctl", 0, BOX_WHOLE, PR_GET_TIMERSLACK, "the precision of its own timers"},
 	{"prctl", 0, BOX_WHOLE, PR_SET_TIMERSLACK, "the precision of its own timers"},
 	{"prctl", 0, BOX_WHOLE, PR_SET_PDEATHSIG, "a child ends with its parent"},
-	{"setxattr", 3, LONG_VALUE, 0, "metadata of files"},
-	{"lsetxattr", 3, LONG_VALUE, 0, "metadata of files"},
-	{"fsetxattr", 3, LONG_VALUE, 0, "UserDefinedFileAttributeView"},
+	{"setxattr", 3, BOX_LONG_VALUE, 0, "metadata of files"},
+	{"lsetxattr", 3, BOX_LONG_VALUE, 0, "metadata of files"},
+	{"fsetxattr", 3, BOX_LONG_VALUE, 0, "UserDefinedFileAttributeView"},
 	{"mknod", 1, S_IFMT, S_IFIFO, "named pipes"},
 	{"mknodat", 2, S_IFMT, S_IFIFO, "named pipes"},
 	{"recvmsg", 2, BOX_ONLY(MSG_DONTWAIT | MSG_PEEK), 0,

@@ -61,7 +61,7 @@ static const struct box_group groups[] = {
 		   "faccessat2", "readlink", "readlinkat", "getcwd", "statfs", "fstatfs",
 		   "getxattr", "lgetxattr", "fgetxattr", "listxattr", "llistxattr",
 		   "flistxattr")},
-	{"making and changing files: there is only /tmp where that works",
+	{"making and changing files: that works only in /tmp and on a volume",
 	 BOX_CALLS("open", "openat", "creat", "truncate", "mkdir", "mkdirat", "rmdir",
 		   "unlink", "unlinkat", "rename", "renameat", "renameat2", "link",
 		   "linkat", "symlink", "symlinkat", "chmod", "fchmod", "fchmodat",

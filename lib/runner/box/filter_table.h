@@ -18,6 +18,12 @@
 /* The mask of a condition that allows no other flags than these. */
 #define BOX_ONLY(flags) (BOX_WHOLE & ~(uint64_t)(flags))
 
+/*
+ * tmpfs counts user attributes against its limit of files, but not ACLs. The filter
+ * cannot tell them apart, so it allows only values of less than 1024 bytes.
+ */
+#define BOX_LONG_VALUE (~UINT64_C(1023))
+
 /** Calls that are allowed with any arguments. */
 struct box_group {
 	const char *reason;
@@ -71,6 +77,7 @@ struct box_table {
 
 extern const struct box_table box_table;
 extern const struct box_table box_application_table;
+extern const struct box_table box_volume_table;
 
 /* ---- only for an application ---- */
 

@@ -50,7 +50,8 @@ struct jsl_box_gauges *box_map_gauges(int fd)
 void box_instance_init(struct box_instance *in, int gauges, uint32_t cpu_ms)
 {
 	*in = (struct box_instance){.gauges = box_map_gauges(gauges),
-				    .cpu_limit_us = (uint64_t)cpu_ms * 1000};
+				    .cpu_limit_us = (uint64_t)cpu_ms * 1000,
+				    .is_paused = in->is_paused};
 }
 
 static void signal_all(const struct box_opts *o, pid_t java, int sig)
@@ -70,7 +71,8 @@ void box_instance_freeze(struct box_instance *in, const struct box_opts *o, pid_
 
 void box_instance_thaw(struct box_instance *in, const struct box_opts *o, pid_t java)
 {
-	signal_all(o, java, SIGCONT);
+	if (!in->is_paused)
+		signal_all(o, java, SIGCONT);
 	in->frozen_look_ms = 0;
 }
 
@@ -119,14 +121,15 @@ static bool stays_frozen(struct box_instance *in, const struct box_opts *o, pid_
 /**
  * The CPU time counts from the end of the last call, and for at most a minute of idle
  * time. That includes a frozen box, where the checks of jsl-box would add up to the
- * limit. It does not count while a stream is open (W19), and restarts at a wake.
+ * limit. It does not count while a stream is open (W19) or during a pause, and restarts
+ * at a wake.
  */
 static void renew_cpu_time(struct box_instance *in, const struct box_look *look)
 {
 	uint64_t ends = jsl_box_gauge(&in->gauges->ends);
 	bool idle = jsl_box_gauge(&in->gauges->calls) == 0;
 
-	if (ends != in->ends || in->has_woken ||
+	if (ends != in->ends || in->has_woken || in->is_paused ||
 	    jsl_box_gauge(&in->gauges->streams) > 0 ||
 	    (idle && look->now_us - in->mark.now_us >= IDLE_PERIOD_US)) {
 		in->ends = ends;

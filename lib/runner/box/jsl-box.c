@@ -13,8 +13,8 @@
  *		-- JAVA ARG...
  *
  * MODE is "sandbox", "none", or "directory": no sandbox, but new directories for a job.
- * box_proto.h has the options. The modes "feed", "spool" and "sweep" start no JVM; see
- * the files with these names.
+ * box_proto.h has the options. The modes "feed", "keep", "spool" and "sweep" start no
+ * JVM; see the files with these names.
  */
 
 #include "config.h"
@@ -52,6 +52,8 @@ struct box {
 	struct box_instance instance;
 	struct box_demand demand;
 	struct box_sleep sleep;
+	struct box_pause pause;
+	struct box_volume volume;
 	struct box_watchers watchers;
 	uint64_t locks_cpu_us; /* the CPU time at which the locks were last counted */
 	uint64_t looked_us;    /* the time of the last watch() */
@@ -76,6 +78,32 @@ static uint64_t parse_number(const char *text)
 	return n;
 }
 
+/** The directories on the way to the volume do not count against the limit of /tmp. */
+static uint64_t count_slashes(const char *path)
+{
+	uint64_t n = 0;
+
+	for (; path != NULL && *path != '\0'; path++)
+		n += *path == '/';
+	return n;
+}
+
+static void parse_volume_option(struct box_opts *o, const char *word)
+{
+	if (strcmp(word, JSL_BOX_SEALED) == 0)
+		o->sealed = true;
+	else if (strcmp(word, JSL_BOX_SYNCS) == 0)
+		o->syncs = true;
+	else if (strncmp(word, JSL_BOX_VOLUME, strlen(JSL_BOX_VOLUME)) == 0)
+		o->volume = word + strlen(JSL_BOX_VOLUME);
+	else if (strncmp(word, JSL_BOX_SOURCE, strlen(JSL_BOX_SOURCE)) == 0)
+		o->volume_source = word + strlen(JSL_BOX_SOURCE);
+	else if (strncmp(word, JSL_BOX_RESERVE, strlen(JSL_BOX_RESERVE)) == 0)
+		o->reserve_bytes = parse_number(word + strlen(JSL_BOX_RESERVE));
+	else
+		box_die("arguments", EINVAL);
+}
+
 static void parse_option(struct box_opts *o, const char *word)
 {
 	if (strcmp(word, JSL_BOX_NATIVE) == 0)
@@ -98,7 +126,7 @@ static void parse_option(struct box_opts *o, const char *word)
 	else if (strncmp(word, JSL_BOX_VIEW, strlen(JSL_BOX_VIEW)) == 0)
 		o->view = word + strlen(JSL_BOX_VIEW);
 	else
-		box_die("arguments", EINVAL);
+		parse_volume_option(o, word);
 }
 
 static void parse(struct box_opts *o, int argc, char **argv)
@@ -112,7 +140,7 @@ static void parse(struct box_opts *o, int argc, char **argv)
 	o->own_dir = strcmp(argv[1], "directory") == 0;
 	o->sandbox = !o->own_dir && strcmp(argv[1], "none") != 0;
 	o->disk_bytes = parse_number(argv[2]);
-	o->inodes = parse_number(argv[3]);
+	o->inodes = parse_number(argv[3]) + count_slashes(o->volume);
 	o->processes = parse_number(argv[4]);
 	o->data_bytes = parse_number(argv[5]);
 	o->rss_bytes = parse_number(argv[6]);
@@ -331,6 +359,11 @@ static void obey(struct box *b, const struct jsl_box_message *m, int fd)
 	case JSL_BOX_SUSPEND:
 	case JSL_BOX_DROP:
 	case JSL_BOX_RESUME: obey_hibernation(b, m->type, fd); break;
+	case JSL_BOX_PAUSE:
+		box_pause_begin(&b->pause, &b->sleep, m->serial);
+		box_pause_step(&b->pause, &b->sleep, clock_us(CLOCK_BOOTTIME));
+		break;
+	case JSL_BOX_UNPAUSE: box_pause_end(&b->pause, &b->sleep, b->classes); break;
 	case JSL_BOX_DUMP_THREADS: signal_java(b, SIGQUIT); break;
 	case JSL_BOX_COLLECT: b->names = fd; break;
 	case JSL_BOX_WATCHER: box_watchers_resume(&b->watchers, m->err == 0); break;
@@ -366,6 +399,11 @@ static void deny(struct box *b, const struct box_call *call)
 	box_filter_fail(call, err);
 }
 
+static bool allows_locks(const struct box *b)
+{
+	return b->opts.sandbox && (b->opts.application || b->opts.volume != NULL);
+}
+
 static void read_call(struct box *b)
 {
 	struct box_call call;
@@ -375,9 +413,11 @@ static void read_call(struct box *b)
 		read_control(b);
 	if (!box_filter_take(b->listener, &call))
 		return;
+	if (box_syncs_serve(&call, b->instance.gauges) ||
+	    (allows_locks(b) && box_locks_serve(&call)))
+		return;
 	if (b->opts.application &&
-	    (box_locks_serve(&call) ||
-	     box_watchers_serve(&b->watchers, &call, clock_us(CLOCK_BOOTTIME))))
+	    box_watchers_serve(&b->watchers, &call, clock_us(CLOCK_BOOTTIME)))
 		return;
 	deny(b, &call);
 }
@@ -390,18 +430,25 @@ static bool has_too_many_sockets(const struct box *b)
 	       n > b->used.sockets_max;
 }
 
-/** The kernel can reclaim mapped files, so they do not count for an application. */
+/** The kernel can reclaim mapped files, so they count only for a plain program. */
 static bool has_too_much_memory(const struct box *b, uint64_t resident_bytes)
 {
 	if (resident_bytes <= b->opts.rss_bytes)
 		return false;
-	return !b->opts.application ||
+	return (!b->opts.application && b->opts.volume == NULL) ||
 	       box_private_bytes(&b->opts, b->java) > b->opts.rss_bytes;
 }
 
-static void watch_application(struct box *b, uint64_t threads, uint64_t cpu_us)
+static void watch_volume(struct box *b)
 {
-	box_check_limits(&b->opts, b->java, threads);
+	if (box_volume_takes_reserve(&b->volume, &b->opts, b->java))
+		kill_for(b, JSL_BOX_HIT_RESERVE);
+	if (b->instance.gauges != NULL)
+		box_volume_gauge(&b->volume, &b->sleep, b->looked_us);
+}
+
+static void watch_locks(struct box *b, uint64_t cpu_us)
+{
 	if (cpu_us < b->locks_cpu_us + LOCKS_CPU_US)
 		return;
 	b->locks_cpu_us = cpu_us;
@@ -429,9 +476,13 @@ static void watch(struct box *b)
 	if (is_sampled(b))
 		box_demand_compare(&b->demand, &look);
 	if (b->opts.application && b->opts.sandbox)
-		watch_application(b, u.threads, look.cpu_us);
+		box_check_limits(&b->opts, b->java, u.threads);
 	else if (b->instance.gauges != NULL && b->opts.sandbox)
 		box_check_disk();
+	if (allows_locks(b))
+		watch_locks(b, look.cpu_us);
+	if (b->opts.volume != NULL)
+		watch_volume(b);
 	if (b->sleep.phase == BOX_DROPPING)
 		hit = box_sleep_look(&b->sleep, &look);
 	else if (b->instance.gauges != NULL)
@@ -460,6 +511,8 @@ static int next_look_ms(struct box *b)
 {
 	uint64_t used, left_us;
 
+	if (b->pause.look_ms != 0)
+		return b->pause.look_ms;
 	if (!is_watched(b))
 		return -1;
 	if (b->cpu_limit_us == 0)
@@ -498,6 +551,7 @@ static void supervise(struct box *b)
 	while (!b->java_dead) {
 		uint64_t now_us = clock_us(CLOCK_BOOTTIME);
 
+		box_pause_step(&b->pause, &b->sleep, now_us);
 		if (is_sampled(b))
 			box_demand_sample(&b->demand, now_us);
 		if (is_watched(b) &&
@@ -563,6 +617,8 @@ int main(int argc, char **argv)
 	struct box b = {.signals = -1, .listener = -1, .names = -1};
 
 	prctl(PR_SET_DUMPABLE, 0);
+	if (argc == 2 && strcmp(argv[1], JSL_BOX_KEEP) == 0)
+		return box_keep();
 	if (argc == 3 && strcmp(argv[1], JSL_BOX_FEED) == 0)
 		return box_feed(argv[2]);
 	if (argc == 4 && strcmp(argv[1], JSL_BOX_SPOOL) == 0)
@@ -576,6 +632,7 @@ int main(int argc, char **argv)
 	if (b.opts.cores < 1)
 		b.opts.cores = 1;
 	b.classes = box_set_up(&b.opts);
+	box_volume_init(&b.volume, &b.opts);
 	start_java(&b);
 	if (b.opts.application)
 		begin_application(&b);

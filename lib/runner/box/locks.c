@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The file locks of an application. No lock in one sandbox may block another sandbox.
+ * The file locks of an application, or of an instance with a volume. No lock in one
+ * sandbox may block another sandbox.
  *
  * Sandboxes share read-only files, and devices like /dev/null. An exclusive lock of fcntl
  * needs write access, so jsl-box only has to refuse waiting for one on a device. flock

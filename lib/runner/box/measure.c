@@ -22,12 +22,6 @@
 
 enum { STAT_MAX = 1024, STATUS_MAX = 4096 };
 
-struct process {
-	pid_t pid;
-	bool is_java;
-	bool borrows_memory; /* from java, where that memory is counted */
-};
-
 /** The fields of /proc/PID/stat that matter here. */
 struct process_stat {
 	char state;
@@ -37,11 +31,7 @@ struct process_stat {
 	uint64_t pages;
 };
 
-/** Adds one process to @sum. A process that has ended meanwhile counts as nothing. */
-typedef void (*add_fn)(const struct process *p, void *sum);
-
-/** Read the start of a file of the process @pid. The text is empty after an error. */
-static void read_text(pid_t pid, const char *file, char *text, size_t size)
+void box_read_proc(pid_t pid, const char *file, char *text, size_t size)
 {
 	char path[64];
 	ssize_t n = 0;
@@ -61,7 +51,7 @@ static bool read_stat(pid_t pid, struct process_stat *ret_stat)
 	uint64_t user, system, dead_user, dead_system;
 	char text[STAT_MAX], *at;
 
-	read_text(pid, "stat", text, sizeof(text));
+	box_read_proc(pid, "stat", text, sizeof(text));
 	at = strrchr(text, ')'); /* the name before it can contain anything */
 	/* Fields 3, 4, 14 to 17, 20 and 24 of proc(5). */
 	if (at == NULL ||
@@ -75,7 +65,7 @@ static bool read_stat(pid_t pid, struct process_stat *ret_stat)
 	return true;
 }
 
-static void add_usage(const struct process *p, void *sum)
+static void add_usage(const struct box_process *p, void *sum)
 {
 	struct jsl_box_usage *u = sum;
 	struct process_stat st;
@@ -88,7 +78,7 @@ static void add_usage(const struct process *p, void *sum)
 		u->memory_bytes += st.pages * (uint64_t)sysconf(_SC_PAGESIZE);
 }
 
-static void add_to_census(const struct process *p, void *sum)
+static void add_to_census(const struct box_process *p, void *sum)
 {
 	struct box_census *c = sum;
 	struct process_stat st;
@@ -104,7 +94,7 @@ static void add_to_census(const struct process *p, void *sum)
 	}
 }
 
-static void add_private(const struct process *p, void *sum)
+static void add_private(const struct box_process *p, void *sum)
 {
 	/* The kernel escapes a newline in the name of the process. */
 	static const char *const rows[] = {"\nRssAnon:", "\nRssShmem:", "\nVmPTE:"};
@@ -113,7 +103,7 @@ static void add_private(const struct process *p, void *sum)
 
 	if (p->borrows_memory)
 		return;
-	read_text(p->pid, "status", text, sizeof(text));
+	box_read_proc(p->pid, "status", text, sizeof(text));
 	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
 		const char *at = strstr(text, rows[i]);
 
@@ -122,15 +112,15 @@ static void add_private(const struct process *p, void *sum)
 	}
 }
 
-bool box_is_runnable(pid_t thread)
+char box_thread_state(pid_t thread)
 {
 	char file[32], text[STAT_MAX];
 	const char *at;
 
 	snprintf(file, sizeof(file), "task/%d/stat", (int)thread);
-	read_text(thread, file, text, sizeof(text));
+	box_read_proc(thread, file, text, sizeof(text));
 	at = strrchr(text, ')');
-	return at != NULL && strncmp(at, ") R", 3) == 0;
+	return at != NULL && at[1] == ' ' ? at[2] : 'X';
 }
 
 bool box_shares_memory(pid_t a, pid_t b)
@@ -138,24 +128,33 @@ bool box_shares_memory(pid_t a, pid_t b)
 	return syscall(SYS_kcmp, a, b, KCMP_VM, 0L, 0L) == 0;
 }
 
-static bool add_all(const struct box_opts *o, pid_t java, add_fn add, void *sum)
+pid_t box_next_id(DIR *dir)
 {
 	const struct dirent *entry;
+
+	while (dir != NULL && (entry = readdir(dir)) != NULL) {
+		pid_t id = (pid_t)strtol(entry->d_name, NULL, 10);
+
+		if (id > 0 && id != getpid())
+			return id;
+	}
+	return 0;
+}
+
+bool box_add_all(const struct box_opts *o, pid_t java, box_add_fn add, void *sum)
+{
 	DIR *proc;
 
 	if (!o->sandbox) {
-		add(&(struct process){.pid = java, .is_java = true}, sum);
+		add(&(struct box_process){.pid = java, .is_java = true}, sum);
 		return true;
 	}
 	proc = opendir("/proc");
 	if (proc == NULL)
 		return false;
-	while ((entry = readdir(proc)) != NULL) {
-		pid_t pid = (pid_t)strtol(entry->d_name, NULL, 10);
-		struct process p = {.pid = pid, .is_java = pid == java};
+	for (pid_t pid; (pid = box_next_id(proc)) != 0;) {
+		struct box_process p = {.pid = pid, .is_java = pid == java};
 
-		if (pid <= 0 || pid == getpid())
-			continue;
 		p.borrows_memory = o->twin && !p.is_java && box_shares_memory(java, pid);
 		add(&p, sum);
 	}
@@ -166,13 +165,13 @@ static bool add_all(const struct box_opts *o, pid_t java, add_fn add, void *sum)
 bool box_measure(const struct box_opts *o, pid_t java, struct jsl_box_usage *ret_usage)
 {
 	*ret_usage = (struct jsl_box_usage){0};
-	return add_all(o, java, add_usage, ret_usage);
+	return box_add_all(o, java, add_usage, ret_usage);
 }
 
 bool box_take_census(const struct box_opts *o, pid_t java, struct box_census *ret_census)
 {
 	*ret_census = (struct box_census){0};
-	return add_all(o, java, add_to_census, ret_census);
+	return box_add_all(o, java, add_to_census, ret_census);
 }
 
 uint32_t box_count_lines(const char *path, const char *word, uint32_t max)
@@ -193,6 +192,6 @@ uint64_t box_private_bytes(const struct box_opts *o, pid_t java)
 {
 	uint64_t bytes = 0;
 
-	(void)add_all(o, java, add_private, &bytes);
+	(void)box_add_all(o, java, add_private, &bytes);
 	return bytes;
 }

@@ -69,6 +69,7 @@ static void forbid_exec_of_files(void)
 	char path[sizeof(JSL_BOX_STORED) + 20];
 	size_t i = 0;
 
+	(void)forbid_exec(JSL_BOX_VOLUME_STAGE);
 	if (forbid_exec(JSL_BOX_JARS))
 		(void)forbid_exec(JSL_BOX_TASK);
 	do
@@ -192,7 +193,7 @@ void box_remove_dir(void)
 }
 
 /** Enter a new working directory. Returns the directory of the classes beside it. */
-static int enter_own_dir(void)
+static int enter_own_dir(const struct box_opts *o)
 {
 	static char name[] = "/tmp/jsl-job-XXXXXX";
 
@@ -200,6 +201,10 @@ static int enter_own_dir(void)
 	if (own_dir == NULL || chdir(own_dir) < 0 || mkdir("work", 0755) < 0 ||
 	    chdir("work") < 0 || mkdir(JSL_BOX_CLASSES_BESIDE, 0755) < 0)
 		box_die("working directory", errno);
+	if (o->volume != NULL)
+		box_link_volume(o);
+	if (o->view != NULL)
+		box_copy_view(o);
 	return open_classes(JSL_BOX_CLASSES_BESIDE);
 }
 
@@ -214,6 +219,8 @@ int box_set_up(const struct box_opts *o)
 		if (!o->native)
 			forbid_exec_of_files();
 		mount_tmp(o);
+		if (o->volume != NULL)
+			box_mount_volume(o);
 		classes = mount_classes();
 		box_set_up_network(o);
 		if (o->application)
@@ -227,11 +234,9 @@ int box_set_up(const struct box_opts *o)
 	set_limits(o);
 	umask(0022);
 	if (o->own_dir)
-		classes = enter_own_dir();
+		classes = enter_own_dir(o);
 	else if (chdir("/tmp") < 0)
 		box_die("working directory", errno);
-	if (o->own_dir && o->view != NULL)
-		box_copy_view(o);
 	if (o->dir != NULL && chdir(o->dir) < 0)
 		box_die("working directory", errno);
 	prctl(PR_SET_DUMPABLE, 0);
@@ -316,8 +321,10 @@ exec_java(const struct box_opts *o, char *const *env, int ranges, struct hand_ov
 
 	if (o->server)
 		schedule_in_batches();
-	/* The parent lacks this limit, because a class may be larger. */
-	if (o->sandbox && !lower_limit(0, RLIMIT_FSIZE, o->disk_bytes, o->disk_bytes))
+	/* The parent lacks this limit, because a class may be larger. So may a database.
+	 */
+	if (o->sandbox && o->volume == NULL &&
+	    !lower_limit(0, RLIMIT_FSIZE, o->disk_bytes, o->disk_bytes))
 		give_up(h, "limits", errno);
 	err = o->sandbox ? box_filter_load(o, &h->listener)
 			 : prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);

@@ -11,6 +11,9 @@
  * An unpacker has written the tree, so only its directories and regular files are used
  * (rule 1). No archive may exhaust the file system here, because the runner would take
  * the failure for a fault of the worker.
+ *
+ * The directories on the way to a volume are created first, in the empty layer of
+ * changes. They hide any file or link of the archive that has the same name.
  */
 
 #include "config.h"
@@ -29,6 +32,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "base/volume_path.h"
+
 /* In the end VISIBLE covers /tmp, and hides the other two. */
 #define CHANGES "/tmp/changes"
 #define SCRATCH "/tmp/scratch"
@@ -45,7 +50,9 @@ enum {
 struct budget {
 	bool unlimited;
 	int entries;
+	int spare_entries; /* for the directories on the way to the volume */
 	uint64_t pages;
+	char volume[PATH_MAX]; /* its place in the new tree; "": none */
 };
 
 static void __attribute__((noreturn)) fail(int err)
@@ -124,7 +131,10 @@ static void rebuild_entry(struct budget *left, const char *from_dir, const char 
 	join(from, from_dir, name);
 	join(to, to_dir, name);
 	need(lstat(from, &st) == 0);
-	if (S_ISREG(st.st_mode)) {
+	if (jsl_volume_path_is_in(left->volume, to)) {
+		if (S_ISDIR(st.st_mode) && strcmp(left->volume, to) != 0)
+			rebuild(left, from, to, depth + 1);
+	} else if (S_ISREG(st.st_mode)) {
 		rebuild_file(left, from, to, &st);
 	} else if (S_ISDIR(st.st_mode) && depth < BOX_DEPTH_MAX) {
 		need(mkdir(to, 0755) == 0);
@@ -142,10 +152,12 @@ static void rebuild(struct budget *left, const char *from, const char *to, int d
 {
 	struct dirent **entries;
 	int n = scandir(from, &entries, is_child, alphasort);
+	bool uses_spare = n > left->entries && jsl_volume_path_is_in(left->volume, to);
+	int *allowed = uses_spare ? &left->spare_entries : &left->entries;
 
 	need(n >= 0);
-	if (left->unlimited || n <= left->entries) {
-		left->entries -= n;
+	if (left->unlimited || n <= *allowed) {
+		*allowed -= n;
 		for (int i = 0; i < n; i++)
 			rebuild_entry(left, from, to, entries[i]->d_name, depth);
 	} else {
@@ -158,7 +170,11 @@ static void rebuild(struct budget *left, const char *from, const char *to, int d
 
 void box_copy_view(const struct box_opts *o)
 {
-	rebuild(&(struct budget){.unlimited = true}, o->view, ".", 0);
+	struct budget left = {.unlimited = true};
+
+	if (o->volume != NULL)
+		join(left.volume, ".", o->volume);
+	rebuild(&left, o->view, ".", 0);
 }
 
 /** Let /tmp take @n more files than it has now. */
@@ -189,19 +205,33 @@ static bool mount_overlay(const char *dir, unsigned long flags)
 	return false;
 }
 
+static void make_way(struct budget *left, const struct box_opts *o)
+{
+	if (o->volume == NULL || !jsl_volume_path_is_in(o->volume, o->view))
+		return;
+	join(left->volume, CHANGES, o->volume + strlen(o->view) + 1);
+	box_make_parents(left->volume);
+	need(mkdir(left->volume, 0755) == 0);
+}
+
 void box_mount_view(const struct box_opts *o, unsigned long flags)
 {
 	struct budget left = {.entries = ENTRIES_MAX,
+			      .spare_entries = ENTRIES_MAX,
 			      .pages = o->disk_bytes / COPY_SHARE /
 				       (uint64_t)getpagesize()};
 
-	allow_inodes(flags, ENTRIES_MAX + OWN_INODES);
+	allow_inodes(flags, 2 * ENTRIES_MAX + OWN_INODES + JSL_VOLUME_PATH_MAX);
 	need(mkdir(CHANGES, 0755) == 0 && mkdir(SCRATCH, 0700) == 0 &&
 	     mkdir(VISIBLE, 0700) == 0);
+	make_way(&left, o);
 	if (!mount_overlay(o->view, flags)) {
 		rebuild(&left, o->view, CHANGES, 0);
 		mount_again(CHANGES, o->view);
 	}
+	if (o->sealed)
+		need(mount(NULL, o->view, NULL, MS_REMOUNT | MS_BIND | MS_RDONLY | flags,
+			   NULL) == 0);
 	allow_inodes(flags, o->inodes);
 	mount_again(VISIBLE, "/tmp");
 }

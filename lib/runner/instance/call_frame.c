@@ -120,14 +120,14 @@ static uint32_t flags_of(const struct jsl_call *call)
 }
 
 size_t jsl_runner__call_frame_write(uint8_t *to, const struct jsl_call *call,
-				    const struct jsl_runner__call *as)
+				    const struct jsl_runner__call *as, uint64_t lag_us)
 {
 	uint8_t *at = put_number(to + JSL_RUNNER__FRAME_HEAD, JSL_TAG_ID, as->id);
 	uint8_t start_by_ns[sizeof(uint64_t)];
 	uint32_t flags = flags_of(call);
 
 	if (as->start_by_us != 0) {
-		jsl_put_be64(start_by_ns, as->start_by_us * 1000);
+		jsl_put_be64(start_by_ns, (as->start_by_us + lag_us) * 1000);
 		at = put(at, JSL_TAG_START_BY,
 			 (struct jsl_bytes){start_by_ns, sizeof(start_by_ns)});
 	}

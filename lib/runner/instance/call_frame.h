@@ -22,9 +22,12 @@
  */
 int jsl_runner__call_frame_size(const struct jsl_call *call, size_t *ret_size);
 
-/** Write the frame of the checked @call, which is open as @as. Returns its size. */
+/**
+ * Write the frame of the checked @call, which is open as @as. The clock of its times is
+ * at least @lag_us behind the agent's. Returns its size.
+ */
 size_t jsl_runner__call_frame_write(uint8_t *to, const struct jsl_call *call,
-				    const struct jsl_runner__call *as);
+				    const struct jsl_runner__call *as, uint64_t lag_us);
 
 /** The frames on their way to a JVM. */
 struct jsl_runner__input {

@@ -19,6 +19,7 @@
 
 #include <jsl/err.h>
 
+#include "base/cleanup.h"
 #include "base/sized.h"
 #include "base/utf8.h"
 #include "base/util.h"
@@ -26,6 +27,7 @@
 #include "runner/instance/instance_int.h"
 #include "runner/job/run.h"
 #include "runner/job/spec.h"
+#include "runner/job/volume.h"
 #include "runner/jvm/command.h"
 #include "runner/jvm/vm_serve.h"
 
@@ -95,7 +97,7 @@ static void take_failure(struct jsl_instance *i, struct jsl_runner__call *call,
 	jsl_runner__result_deinit(&res);
 	if (report->outcome == JSL_RUN_TIMED_OUT)
 		jsl_runner__life_call_timed_out(i);
-	else if (report->outcome == JSL_RUN_DISK_FULL)
+	else if (report->outcome == JSL_RUN_DISK_FULL && i->job->volume == NULL)
 		jsl_runner__health_degrade(&i->health, JSL_RUNNER__DISK_FULL);
 	if (i->damaged)
 		jsl_runner__life_set_reason(i, result.status, result.message);
@@ -209,7 +211,7 @@ static bool on_frame(void *arg, const struct jsl_runner__frame *frame)
 {
 	struct jsl_instance *i = arg;
 	struct jsl_runner__report report;
-	uint64_t now = instance_now_us();
+	uint64_t now = instance_now_us(i);
 
 	if (frame->type == JSL_FRAME_ENDED || frame->type == JSL_FRAME_AWAITS) {
 		jsl_runner__run_frame(i->job, frame);
@@ -253,12 +255,12 @@ static int on_output(void *arg, enum jsl_stdio stream, struct jsl_bytes bytes)
 	if (err != 0 || bytes.len == 0)
 		return err;
 	if (stream == JSL_STDOUT && i->dump != NULL) {
-		take_dump(i, bytes, instance_now_us());
+		take_dump(i, bytes, instance_now_us(i));
 	} else {
 		jsl_runner__lines_split(&i->lines,
 					stream == JSL_STDOUT ? JSL_INSTANCE_STDOUT
 							     : JSL_INSTANCE_STDERR,
-					bytes, instance_now_us());
+					bytes, instance_now_us(i));
 		jsl_runner__diagnose_text(i->job, bytes);
 	}
 	tell_soon(i);
@@ -300,7 +302,7 @@ static void on_limit(void *arg, enum jsl_box_limit limit)
 
 static void on_sleep_change(void *arg)
 {
-	jsl_runner__life_settle(arg, instance_now_us());
+	jsl_runner__life_settle(arg, instance_now_us(arg));
 	tell_soon(arg);
 }
 
@@ -312,6 +314,11 @@ static void on_sleep(void *arg, const struct jsl_box_message *m, int *fds, size_
 	on_sleep_change(i);
 }
 
+static void on_paused(void *arg, uint32_t serial)
+{
+	jsl_runner__pause_confirm(arg, serial);
+}
+
 /** Set the result of the job. Returns 0; -ENOMEM; 1: the sandbox was lost, try again. */
 static int explain_end(struct jsl_instance *i)
 {
@@ -320,7 +327,10 @@ static int explain_end(struct jsl_instance *i)
 	int rc = 0;
 
 	facts.start_ms = i->opts.start_ms;
-	if (i->hooks_us != 0 && facts.jvm.used.hit != JSL_BOX_HIT_NONE)
+	if (i->hooks_us != 0 && facts.jvm.used.hit == JSL_BOX_HIT_RESERVE)
+		jsl_runner__life_note(
+			i, "the shutdown hooks were cut off. " JSL_RUNNER__NO_RESERVE);
+	else if (i->hooks_us != 0 && facts.jvm.used.hit != JSL_BOX_HIT_NONE)
 		jsl_runner__life_note(
 			i, "the shutdown hooks were cut off at the limit of %s",
 			facts.jvm.used.hit == JSL_BOX_HIT_CPU ? "--cpu-ms"
@@ -353,14 +363,15 @@ static void on_release(void *arg)
 	struct jsl_instance *i = arg;
 
 	if (i->dump != NULL)
-		jsl_runner__life_end_dump(i, -ESHUTDOWN, instance_now_us());
+		jsl_runner__life_end_dump(i, -ESHUTDOWN, instance_now_us(i));
 	i->peak_bytes = jsl_instance_peak_memory(i);
 	i->cpu_us = jsl_instance_cpu_us(i);
-	jsl_runner__start_count(i, instance_now_us());
+	i->has_synced = jsl_instance_has_synced(i);
+	jsl_runner__start_count(i, instance_now_us(i));
 	jsl_runner__sleep_deinit(&i->sleep);
 	jsl_runner__gauges_unmap(&i->gauges);
 	jsl_runner__cpu_share_leave(&i->cpu);
-	jsl_runner__streams_close(&i->streams, instance_now_us());
+	jsl_runner__streams_close(&i->streams, instance_now_us(i));
 	event_del(&i->flush);
 	event_del(&i->pump);
 	event_del(&i->timer);
@@ -379,6 +390,7 @@ static const struct jsl_runner__vm_ops instance_ops = {
 	.on_denied = on_denied,
 	.on_limit = on_limit,
 	.on_sleep = on_sleep,
+	.on_paused = on_paused,
 	.on_exit = on_vm_exit,
 	.on_release = on_release,
 };
@@ -402,10 +414,12 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 	struct jsl_instance *i = job->arg;
 	int err = jsl_runner__run_begin(job, jvm, &instance_ops, i);
 
-	jsl_runner__start_count(i, instance_now_us());
+	jsl_runner__start_count(i, instance_now_us(i));
 	i->vm = jvm->vm;
 	i->input.unsent = i->vm->to_vm;
 	init_sleep(i);
+	if (is_paused(i))
+		jsl_runner__pause_apply(i);
 	i->streams.opts.max_streams = jsl_runner__stream_capacity(&i->vm->profile);
 	if (err == 0)
 		err = jsl_runner__vm_serve(i->vm, i->opts.concurrency, job->limits.cpu_ms,
@@ -414,13 +428,14 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 		return err;
 	jsl_runner__cpu_share_join(&i->cpu, &job->jobs->shares, i->vm, i->opts.owner,
 				   i->opts.share);
-	jsl_runner__start_begin(i, instance_now_us());
+	jsl_runner__start_begin(i, instance_now_us(i));
 	return 0;
 }
 
 static const struct jsl_runner__job_type instance_type = {
 	.frame = JSL_FRAME_START,
 	.start = start,
+	.on_wait = jsl_runner__instance_on_wait,
 };
 
 /* ---- callbacks to the application ---- */
@@ -439,6 +454,14 @@ static void tell_change(struct jsl_instance *i, bool *due, void (*fn)(void *arg)
 	*due = false;
 	if (fn != NULL)
 		fn(i->opts.arg);
+}
+
+static void tell_paused(struct jsl_instance *i)
+{
+	void (*done)(void *arg) = i->pause.done;
+
+	i->pause.done = NULL;
+	done(i->pause.arg);
 }
 
 static void tell_health(struct jsl_instance *i, bool healthy)
@@ -511,6 +534,10 @@ static bool tell_next(struct jsl_instance *i)
 
 	if (line != NULL) {
 		tell_line(i, line);
+	} else if (jsl_runner__pause_is_due(i)) {
+		tell_paused(i);
+	} else if (i->needs_volume_due) {
+		tell_change(i, &i->needs_volume_due, i->opts.on_needs_volume);
 	} else if (i->ready_due) {
 		tell_change(i, &i->ready_due, i->opts.on_ready);
 	} else if (i->draining_due) {
@@ -570,7 +597,7 @@ static void on_job_done(void *arg, const struct jsl_result *why)
 	i->job = NULL;
 	jsl_runner__life_enter(i, ENDED);
 	jsl_runner__lines_flush(&i->lines);
-	jsl_runner__calls_abort(&i->calls, &failure, i->input.bytes, instance_now_us());
+	jsl_runner__calls_abort(&i->calls, &failure, i->input.bytes, instance_now_us(i));
 	if (tell_all(i))
 		i->opts.on_end(i->opts.arg, why);
 }
@@ -587,7 +614,7 @@ static void on_flush(evutil_socket_t fd, short what, void *arg)
 static void on_pump(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_instance *i = arg;
-	uint64_t now = instance_now_us();
+	uint64_t now = instance_now_us(i);
 
 	(void)fd;
 	(void)what;
@@ -614,6 +641,10 @@ static int take_opts(const struct jsl_instance_opts *given,
 	    ret_opts->on_end == NULL ||
 	    ret_opts->concurrency > JSL_INSTANCE_CONCURRENCY_MAX ||
 	    ret_opts->max_streams > JSL_INSTANCE_STREAMS_MAX)
+		return -EINVAL;
+	if (ret_opts->volume_path != NULL &&
+	    (ret_opts->on_needs_volume == NULL ||
+	     jsl_volume_path_check(ret_opts->volume_path) != NULL))
 		return -EINVAL;
 	err = jsl_sized_in(ret_spec, ret_opts->spec, ret_opts->spec_size, jsl_spec);
 	if (err != 0)
@@ -645,6 +676,11 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 		i->job->streams = (uint32_t)i->opts.max_streams;
 	if (i->job->launch != NULL)
 		i->job->launch->owner = i->opts.owner;
+	if (i->opts.volume_path != NULL)
+		err = jsl_runner__job_want_volume(i->job, spec,
+						  jsl_steal(&i->opts.volume_path));
+	if (err != 0)
+		return err;
 	jsl_runner__job_admit(i->job);
 	snprintf(i->timeout, sizeof(i->timeout), JSL_RUNNER__WALL_EXCEEDED,
 		 i->job->limits.wall_ms);
@@ -691,7 +727,7 @@ int jsl_runner__instance_new(struct jsl_instance **ret_i,
 	if (i == NULL)
 		return -ENOMEM;
 	*i = (struct jsl_instance){.set = set, .opts = opts, .timer_us = UINT64_MAX};
-	i->start.clock.since_us = instance_now_us();
+	i->start.clock.since_us = instance_now_us(i);
 	jsl_list_push_back(&set->all, &i->link);
 	i->shutdown_ms =
 		spec.shutdown_ms != 0 ? (uint32_t)spec.shutdown_ms : USUAL_SHUTDOWN_MS;
@@ -763,7 +799,7 @@ static int send_call(struct jsl_instance *i, const struct jsl_call *call, size_t
 	struct jsl_runner__vm *vm = i->vm;
 	struct jsl_runner__call *open;
 	struct evbuffer_iovec room;
-	uint64_t now = instance_now_us();
+	uint64_t now = instance_now_us(i);
 	int err;
 
 	if (evbuffer_reserve_space(vm->to_vm, (ev_ssize_t)size, &room, 1) != 1)
@@ -771,7 +807,8 @@ static int send_call(struct jsl_instance *i, const struct jsl_call *call, size_t
 	err = jsl_runner__streams_open(&i->streams, call, tag, now, &open);
 	if (err != 0)
 		return err;
-	room.iov_len = jsl_runner__call_frame_write(room.iov_base, call, open);
+	room.iov_len = jsl_runner__call_frame_write(room.iov_base, call, open,
+						    i->pause.total_us);
 	(void)evbuffer_commit_space(vm->to_vm, &room, 1);
 	open->offset = i->input.bytes;
 	i->input.bytes += room.iov_len;
@@ -808,12 +845,12 @@ int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *given, void
 
 void jsl_instance_stop(struct jsl_instance *i)
 {
-	i->ready_due = i->draining_due = false;
+	i->ready_due = i->draining_due = i->needs_volume_due = false;
 	if (i->state > READY || i->job->state == JSL_JOB_DONE)
 		return;
 	jsl_runner__life_drain(i, JSL_STATUS_OK, "");
 	if (i->vm != NULL)
-		jsl_runner__life_settle(i, instance_now_us());
+		jsl_runner__life_settle(i, instance_now_us(i));
 	else
 		jsl_runner__job_finish(i->job, JSL_STATUS_OK);
 }
@@ -859,7 +896,7 @@ int jsl_instance_wake(struct jsl_instance *i)
 
 	if (i->state != READY)
 		return i->state == STARTING ? -EALREADY : -ESHUTDOWN;
-	err = jsl_runner__life_wake(i, instance_now_us());
+	err = jsl_runner__life_wake(i, instance_now_us(i));
 	if (err == 0)
 		on_sleep_change(i);
 	return err;
@@ -869,7 +906,7 @@ void jsl_instance_abort_streams(struct jsl_instance *i, const char *why)
 {
 	if (i->vm == NULL && i->state != STARTING)
 		return;
-	jsl_runner__streams_abort(&i->streams, why, instance_now_us());
+	jsl_runner__streams_abort(&i->streams, why, instance_now_us(i));
 	if (i->state != STARTING)
 		event_active(&i->pump, EV_TIMEOUT, 0);
 }
@@ -880,7 +917,7 @@ uint32_t jsl_instance_shed_streams(struct jsl_instance *i, uint32_t keep, const 
 
 	if (i->vm == NULL)
 		return 0;
-	n = jsl_runner__streams_shed(&i->streams, keep, why, instance_now_us());
+	n = jsl_runner__streams_shed(&i->streams, keep, why, instance_now_us(i));
 	if (n > 0)
 		event_active(&i->pump, EV_TIMEOUT, 0);
 	return n;
@@ -926,7 +963,7 @@ int jsl_instance_threads(struct jsl_instance *i,
 			 void (*done)(void *arg, int err, struct jsl_bytes dump),
 			 void *arg)
 {
-	uint64_t now = instance_now_us();
+	uint64_t now = instance_now_us(i);
 	int err;
 
 	if (i->vm == NULL)

@@ -4,7 +4,8 @@
 
 /*
  * One instance. instance.c connects it to its JVM and to the application, and life.c
- * moves it through its states, of which start.c has the first.
+ * moves it through its states, of which start.c has the first. volume.c has its volume
+ * and its pauses.
  */
 
 #include "base/clock.h"
@@ -23,6 +24,16 @@ struct instance_start {
 	struct jsl_runner__start_clock clock; /* it restarts with each JVM */
 	uint64_t runnable_us;		      /* until clock.since_us */
 	uint64_t counted_us;		      /* the gauge at that time */
+	bool awaits_volume;
+};
+
+struct instance_pause {
+	uint64_t since_us;	 /* CLOCK_MONOTONIC; 0: it is not paused */
+	uint64_t total_us;	 /* of the pauses that have ended */
+	uint32_t serial;	 /* of the last message to jsl-box */
+	bool is_confirmed;	 /* by the present JVM */
+	void (*done)(void *arg); /* NULL: no callback is left */
+	void *arg;
 };
 
 struct jsl_instance {
@@ -32,6 +43,7 @@ struct jsl_instance {
 	uint32_t shutdown_ms;
 	enum instance_state state;
 	struct instance_start start;
+	struct instance_pause pause;
 	struct jsl_runner_job *job; /* NULL: its result was delivered */
 	/* The next four members are set only while the instance owns a JVM. */
 	struct jsl_runner__vm *vm;
@@ -41,7 +53,8 @@ struct jsl_instance {
 	uint64_t wake_cpu_us; /* its CPU time at its last wake; 0: it has not slept */
 	bool damaged;	      /* the next failure of a call is the reason of the end */
 	bool runs_hooks;      /* at its end */
-	bool ready_due, draining_due; /* callbacks */
+	bool has_synced;      /* in a JVM that has ended */
+	bool ready_due, draining_due, needs_volume_due; /* callbacks */
 	struct jsl_runner__calls calls;
 	struct jsl_runner__streams streams;
 	struct jsl_runner__input input;
@@ -58,15 +71,21 @@ struct jsl_instance {
 				   0 */
 	uint64_t peak_bytes, cpu_us; /* of JVMs that have ended */
 	char timeout[48];	     /* the message of a call that reached wall_ms */
-	char warning[JSL_RUNNER__NOTE_SIZE]; /* "": none */
+	char warning[3 * JSL_RUNNER__NOTE_SIZE]; /* "": none */
 	struct event tell, flush, pump, timer;
 	bool *gone; /* set if a callback frees the instance or its runner */
 };
 
-/** The agent compares the times of calls with System.nanoTime(), which is this clock. */
-static inline uint64_t instance_now_us(void)
+static inline bool is_paused(const struct jsl_instance *i)
 {
-	return jsl_clock_us(CLOCK_MONOTONIC);
+	return i->pause.since_us != 0;
+}
+
+/** The clock of all deadlines. It is the agent's System.nanoTime() without the pauses. */
+static inline uint64_t instance_now_us(const struct jsl_instance *i)
+{
+	return (is_paused(i) ? i->pause.since_us : jsl_clock_us(CLOCK_MONOTONIC)) -
+	       i->pause.total_us;
 }
 
 static inline void tell_soon(struct jsl_instance *i)
@@ -89,6 +108,18 @@ uint64_t jsl_runner__start_deadline(const struct jsl_instance *i, uint64_t now);
 
 /** End a start that has timed out. */
 void jsl_runner__start_check(struct jsl_instance *i, uint64_t now);
+
+/** Implements jsl_runner__job_type.on_wait. */
+void jsl_runner__instance_on_wait(struct jsl_runner_job *job);
+
+/** Tell the instance's JVM that a pause begins or ends. */
+void jsl_runner__pause_apply(struct jsl_instance *i);
+
+/** jsl-box has responded to the PAUSE with this @serial. */
+void jsl_runner__pause_confirm(struct jsl_instance *i, uint32_t serial);
+
+/** True if i->pause.done must be called now. */
+bool jsl_runner__pause_is_due(const struct jsl_instance *i);
 
 void jsl_runner__life_enter(struct jsl_instance *i, enum instance_state state);
 

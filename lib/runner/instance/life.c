@@ -35,13 +35,13 @@ void jsl_runner__life_note(struct jsl_instance *i, const char *fmt, ...)
 	vsnprintf(text, sizeof(text), fmt, ap);
 	va_end(ap);
 	jsl_runner__lines_add(&i->lines, JSL_INSTANCE_NOTE, (struct jsl_bytes){0},
-			      (struct jsl_bytes){text, strlen(text)}, instance_now_us());
+			      (struct jsl_bytes){text, strlen(text)}, instance_now_us(i));
 	tell_soon(i);
 }
 
 void jsl_runner__life_enter(struct jsl_instance *i, enum instance_state state)
 {
-	jsl_runner__start_count(i, instance_now_us());
+	jsl_runner__start_count(i, instance_now_us(i));
 	i->state = state;
 }
 
@@ -82,6 +82,18 @@ void jsl_runner__life_rest(struct jsl_instance *i, uint64_t now)
 	jsl_box_gauge_set(&gauges->ends, jsl_box_gauge(&gauges->ends) + 1);
 }
 
+/** The warning about a volume may be there already. */
+static void warn_of_probe(struct jsl_instance *i)
+{
+	char text[JSL_RUNNER__NOTE_SIZE] = "";
+	size_t len = strlen(i->warning);
+
+	jsl_runner__diagnose_probe(i->job, text);
+	if (text[0] != '\0')
+		snprintf(i->warning + len, sizeof(i->warning) - len, "%s%s",
+			 len > 0 ? "; also, " : "", text);
+}
+
 void jsl_runner__life_started(struct jsl_instance *i, uint64_t now)
 {
 	struct jsl_runner__facts *facts = &i->job->attempt.facts;
@@ -89,7 +101,7 @@ void jsl_runner__life_started(struct jsl_instance *i, uint64_t now)
 	if (i->state != STARTING)
 		return;
 	jsl_runner__vm_favor_c1(i->vm);
-	jsl_runner__diagnose_probe(i->job, i->warning);
+	warn_of_probe(i);
 	jsl_runner__diagnose_streams(i->job, i->streams.opts.max_streams);
 	facts->awaited_port = 0;
 	i->health =
@@ -343,7 +355,7 @@ static void arm(struct jsl_instance *i, uint64_t now)
 		at_us = jsl_min(at_us, i->dump->deadline_us);
 	if (i->collection_us != 0)
 		at_us = jsl_min(at_us, i->collection_us);
-	if (at_us >= i->timer_us || i->vm->state != JSL_VM_ALIVE)
+	if (at_us >= i->timer_us || i->vm->state != JSL_VM_ALIVE || is_paused(i))
 		return;
 	i->timer_us = at_us;
 	tv = jsl_runner__timeval((uint32_t)((at_us - jsl_min(at_us, now)) / 1000 + 1));
@@ -422,7 +434,7 @@ static void check_streams(struct jsl_instance *i, uint64_t now)
 void jsl_runner__life_on_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_instance *i = arg;
-	uint64_t now = instance_now_us(); /* before the frames are read: see calls.h */
+	uint64_t now = instance_now_us(i); /* before the frames are read: see calls.h */
 
 	(void)fd;
 	(void)what;

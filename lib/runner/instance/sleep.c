@@ -209,12 +209,20 @@ static void on_image(void *arg, const struct jsl_runner__image_result *result)
 	s->opts.on_change(s->opts.arg);
 }
 
+static bool waits_for_jvm(const struct jsl_runner__sleep *s)
+{
+	return s->sequence.phase == JSL_SLEEP_SETTLING ||
+	       s->sequence.phase == JSL_SLEEP_PREPARING;
+}
+
 static void on_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_runner__sleep *s = arg;
 
 	(void)fd;
 	(void)what;
+	if (s->is_paused && waits_for_jvm(s))
+		return;
 	if (s->sequence.phase == JSL_SLEEP_DISCONNECTING)
 		advance(s, disconnect(s));
 	else if (s->sequence.phase == JSL_SLEEP_RESTORING)
@@ -320,6 +328,13 @@ int jsl_runner__sleep_wake(struct jsl_runner__sleep *s)
 		return rc;
 	advance(s, begin_phase(s));
 	return 0;
+}
+
+void jsl_runner__sleep_pause(struct jsl_runner__sleep *s, bool is_paused)
+{
+	s->is_paused = is_paused;
+	if (!is_paused && waits_for_jvm(s))
+		advance(s, start_timer(s, (uint64_t)s->opts.wall_ms + STEP_MS));
 }
 
 void jsl_runner__sleep_init(struct jsl_runner__sleep *s,

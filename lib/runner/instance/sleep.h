@@ -40,6 +40,7 @@ struct jsl_runner__sleep {
 	uint64_t stale_us; /* after a reset, it must not resume before this; or 0 */
 	char why[JSL_RUNNER__SLEEP_WHY_SIZE]; /* it is FROZEN, REFUSED or LOST; or "" */
 	bool may_retry;
+	bool is_paused;
 };
 
 void jsl_runner__sleep_init(struct jsl_runner__sleep *s,
@@ -51,6 +52,9 @@ void jsl_runner__sleep_deinit(struct jsl_runner__sleep *s);
 /** These return 0, or an error of jsl_runner__sequence_step(). */
 int jsl_runner__sleep_begin(struct jsl_runner__sleep *s, uint64_t max_image_bytes);
 int jsl_runner__sleep_wake(struct jsl_runner__sleep *s);
+
+/** A pause begins or ends. A step that waits for the JVM gets its time anew after it. */
+void jsl_runner__sleep_pause(struct jsl_runner__sleep *s, bool is_paused);
 
 /** End the phase SETTLING. */
 void jsl_runner__sleep_settled(struct jsl_runner__sleep *s);

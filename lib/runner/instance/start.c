@@ -19,7 +19,7 @@ static uint64_t elapsed_us(const struct jsl_instance *i, uint64_t now)
 
 static uint64_t runnable_us(const struct jsl_instance *i, uint64_t now)
 {
-	if (i->state != STARTING || i->start.clock.is_suspended)
+	if (i->state != STARTING || i->start.clock.is_suspended || i->start.awaits_volume)
 		return i->start.runnable_us;
 	if (i->gauges == NULL)
 		return i->start.runnable_us + now - i->start.clock.since_us;
@@ -90,7 +90,7 @@ void jsl_runner__start_check(struct jsl_instance *i, uint64_t now)
 
 static void set_suspended(struct jsl_instance *i, bool is_suspended)
 {
-	uint64_t now = instance_now_us();
+	uint64_t now = instance_now_us(i);
 
 	if (i->state != STARTING || i->start.clock.is_suspended == is_suspended)
 		return;
@@ -114,5 +114,5 @@ void jsl_instance_resume_start(struct jsl_instance *i)
 
 uint64_t jsl_instance_runnable_us(const struct jsl_instance *i)
 {
-	return runnable_us(i, instance_now_us());
+	return runnable_us(i, instance_now_us(i));
 }

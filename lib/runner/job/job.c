@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/util.h"
+#include "io/release.h"
 #include "runner/job/job.h"
 
 enum { TRIES_MAX = 2 }; /* of a job whose JVM was lost */
@@ -46,6 +47,8 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 	ret_profile->files_id = job->files.id;
 	ret_profile->files = &job->files;
 	ret_profile->sockets = &job->sockets;
+	ret_profile->volume = job->volume;
+	ret_profile->volume_id = job->volume != NULL ? job->volume->id : 0;
 	if (job->launch != NULL)
 		add_application(job, ret_profile);
 	if (job->host->isolation == JSL_ISOLATION_NONE)
@@ -61,7 +64,14 @@ bool jsl_runner__job_needs(const struct jsl_runner_job *job, enum jsl_runner__ki
 		return false;
 	if (kind == JSL_VM_COMPILER)
 		return job->state <= JSL_JOB_COMPILING && !job->follows;
-	return job->state <= JSL_JOB_TO_RUN && !job->compile_only;
+	return job->state <= JSL_JOB_TO_RUN && !job->compile_only &&
+	       !jsl_runner__job_awaits_volume(job);
+}
+
+bool jsl_runner__job_volume_is_used(const struct jsl_runner_job *job)
+{
+	return job->volume != NULL &&
+	       jsl_runner__vms_have_volume(job->jobs->pool->vms, job->volume->id);
 }
 
 uint32_t jsl_runner__jobs_demand(const struct jsl_runner__jobs *jobs,
@@ -336,8 +346,18 @@ enum jsl_runner_fault jsl_runner_job_fault(const struct jsl_runner_job *job)
 	}
 }
 
+static void drop_volume(struct jsl_runner_job *job)
+{
+	if (job->volume == NULL)
+		return;
+	jsl_io_close(&job->volume->lock_fd);
+	free(job->volume->dir);
+	free(jsl_steal(&job->volume));
+}
+
 void jsl_runner__job_drop_files(struct jsl_runner_job *job)
 {
+	drop_volume(job);
 	jsl_runner__files_deinit(&job->files);
 	if (job->bundle == NULL)
 		return;

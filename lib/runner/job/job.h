@@ -43,6 +43,8 @@ struct jsl_runner__job_type {
 	uint8_t frame;	 /* the type of the first frame to the JVM */
 	/** Acquire the ready @jvm and start the run. Returns 0 or -errno. */
 	int (*start)(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm);
+	/** Optional: a pass of the scheduler has left the job waiting for its run JVM. */
+	void (*on_wait)(struct jsl_runner_job *job);
 	/** Optional: takes the fields of the agent's report instead of the result. */
 	void (*on_field)(struct jsl_runner_job *job, const struct jsl_runner__field *f);
 };
@@ -113,6 +115,8 @@ struct jsl_runner_job {
 	uint32_t concurrency; /* calls that its limits allow for; 0: none */
 	uint32_t streams;     /* the same for the detached calls of a server */
 	bool hibernates;
+	struct jsl_runner__volume *volume; /* NULL: none */
+	bool is_paused;			   /* no run JVM is started for it */
 	bool has_input_file;
 	struct jsl_runner__bundle *bundle; /* NULL: no archive and no jars */
 	bool asked_bundle;		   /* to be unpacked or checked */
@@ -152,7 +156,7 @@ struct jsl_runner__jobs {
 	struct jsl_list waiting, active, finished;
 	uint32_t n_active; /* jobs that have a slot */
 	bool lost;	   /* a JVM was killed from outside during a job */
-	uint64_t last_network_id, last_launch_id;
+	uint64_t last_network_id, last_launch_id, last_volume_id;
 };
 
 static inline struct jsl_runner_job *jsl_runner__job_of(const struct jsl_list *link)
@@ -175,6 +179,14 @@ void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__
 
 /** True if the job has a compiler or will need one; or if it will need a run JVM. */
 bool jsl_runner__job_needs(const struct jsl_runner_job *job, enum jsl_runner__kind kind);
+
+static inline bool jsl_runner__job_awaits_volume(const struct jsl_runner_job *job)
+{
+	return job->volume != NULL && job->volume->dir == NULL;
+}
+
+/** True if the job has a volume, and a process of one of its JVMs may still exist. */
+bool jsl_runner__job_volume_is_used(const struct jsl_runner_job *job);
 
 /** Count the active jobs that need a JVM of @p, up to and including @last (NULL: all). */
 uint32_t jsl_runner__jobs_demand(const struct jsl_runner__jobs *jobs,
@@ -220,7 +232,7 @@ void jsl_runner__job_fail(struct jsl_runner_job *job, enum jsl_status status,
 int jsl_runner__job_upload_to(struct jsl_runner_job *job,
 			      const struct jsl_runner__sink *sink, uint64_t owner);
 
-/** Release its stored files and its bundle. A finished job then needs no runner. */
+/** Release its stored files, bundle and volume. A finished job then needs no runner. */
 void jsl_runner__job_drop_files(struct jsl_runner_job *job);
 
 /** Free the job in any state, without a callback. */

@@ -32,6 +32,17 @@ static bool allows_native(const struct jsl_runner__host *host,
 	return host->native && p->kind == JSL_VM_RUN && !p->unpacks;
 }
 
+static void add_volume(struct jsl_runner__command *c, const struct jsl_runner__host *host,
+		       const struct jsl_runner__volume *v)
+{
+	jsl_runner__arg(c, JSL_BOX_VOLUME "%s", v->path);
+	if (host->isolation == JSL_ISOLATION_NONE)
+		jsl_runner__arg(c, JSL_BOX_SOURCE "%s", v->dir);
+	if (v->reserve_bytes > 0)
+		jsl_runner__arg(c, JSL_BOX_RESERVE "%llu",
+				(unsigned long long)v->reserve_bytes);
+}
+
 static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host *host,
 		    const struct jsl_runner__profile *p)
 {
@@ -51,6 +62,10 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 	if (jsl_runner__command_has_twin(host, p))
 		jsl_runner__arg(c, JSL_BOX_TWIN);
 	jsl_runner__add_directory(c, host, p);
+	if (p->volume != NULL)
+		add_volume(c, host, p->volume);
+	else if (p->kind == JSL_VM_RUN && !p->unpacks) /* it may become an instance */
+		jsl_runner__arg(c, JSL_BOX_SYNCS);
 	if (p->has_sockets)
 		add_sockets(c, p->sockets);
 	jsl_runner__arg(c, "--");

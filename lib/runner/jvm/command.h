@@ -5,8 +5,8 @@
 /*
  * The command line of a box: [bwrap …] jsl-box … -- java …. It is an argument vector and
  * never passes through a shell. From a job it takes only numbers, such as limits and
- * ports, and the JVM options of an application, which have passed the allowlist. The
- * paths of its files are those of the runner.
+ * ports, the JVM options of an application, which have passed the allowlist, and the
+ * checked path of a volume. The paths of its files are those of the runner.
  */
 
 #include <jsl/job.h>
@@ -17,7 +17,7 @@
 #include "runner/jvm/profile.h"
 
 #define JSL_RUNNER__ARGS_MAX                                          \
-	(320 + JSL_SPEC_JVM_OPTIONS_MAX + JSL_SPEC_DESTINATIONS_MAX + \
+	(336 + JSL_SPEC_JVM_OPTIONS_MAX + JSL_SPEC_DESTINATIONS_MAX + \
 	 JSL_SPEC_SERVICES_MAX +                                      \
 	 3 * (JSL_RUNNER_CLASSPATH_MAX + JSL_RUNNER__JUNIT_JARS +     \
 	      2 * JSL_SPEC_FILES_MAX))

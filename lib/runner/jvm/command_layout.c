@@ -28,6 +28,21 @@ static bool has_view(const struct jsl_runner__profile *p)
 	return bundle_of(p) != NULL && p->bundle->layout.is_directory;
 }
 
+/** A read-only task root needs a view too, if that must provide the place of a volume. */
+static bool has_sealed_view(const struct jsl_runner__profile *p)
+{
+	return p->volume != NULL && p->volume->is_in_task && !has_view(p);
+}
+
+/** jsl-box moves the volume to its place; see box/volume.c. */
+static void add_volume_mount(struct jsl_runner__command *c,
+			     const struct jsl_runner__volume *v)
+{
+	jsl_runner__args_mount(c, "--bind", v->dir, JSL_BOX_VOLUME_STAGE);
+	if (!v->is_in_task && !jsl_volume_path_is_in(v->path, "/tmp"))
+		jsl_runner__args(c, (const char *const[]){"--dir", v->path, NULL});
+}
+
 void jsl_runner__add_files(struct jsl_runner__command *c,
 			   const struct jsl_runner__profile *p)
 {
@@ -37,7 +52,10 @@ void jsl_runner__add_files(struct jsl_runner__command *c,
 		jsl_runner__args_mount(c, how, p->bundle->jars, JSL_BOX_JARS);
 	if (p->bundle != NULL && p->bundle->layout.has_archive)
 		jsl_runner__args_mount(c, how, p->bundle->task, JSL_BOX_TASK);
-	if (has_view(p)) /* an overlay uses a directory with mode 000 */
+	if (p->volume != NULL)
+		add_volume_mount(c, p->volume);
+	/* An overlay uses a directory with mode 000. */
+	if (has_view(p) || has_sealed_view(p))
 		jsl_runner__args(
 			c, (const char *const[]){"--cap-add", "CAP_DAC_OVERRIDE", NULL});
 	for (size_t i = 0; p->files != NULL && i < p->files->n_shown; i++) {
@@ -51,7 +69,9 @@ void jsl_runner__add_directory(struct jsl_runner__command *c,
 			       const struct jsl_runner__host *host,
 			       const struct jsl_runner__profile *p)
 {
-	if (has_view(p))
+	if (has_sealed_view(p))
+		jsl_runner__arg(c, JSL_BOX_SEALED);
+	if (has_view(p) || has_sealed_view(p))
 		jsl_runner__arg(c, JSL_BOX_VIEW "%s",
 				jsl_runner__command_task(host, p->bundle));
 	/* Without a sandbox, the view is in the usual working directory. */

@@ -46,13 +46,13 @@ bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 	       a->files_id == b->files_id && a->has_sockets == b->has_sockets &&
 	       a->is_server == b->is_server && a->network_id == b->network_id &&
 	       a->launch_id == b->launch_id && a->streams == b->streams &&
-	       a->hibernates == b->hibernates;
+	       a->hibernates == b->hibernates && a->volume_id == b->volume_id;
 }
 
 bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p)
 {
 	return p->bundle != NULL || p->files_id != 0 || p->network_id != 0 ||
-	       p->application;
+	       p->application || p->volume_id != 0;
 }
 
 bool jsl_runner__profile_has_classes(const struct jsl_runner__profile *p)

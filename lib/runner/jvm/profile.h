@@ -9,6 +9,7 @@
 
 #include <jsl/job.h>
 
+#include "base/volume_path.h"
 #include "runner/host/jdk.h"
 
 struct jsl_runner__bundle;
@@ -20,6 +21,20 @@ enum jsl_runner__kind {
 	JSL_VM_COMPILER,
 	JSL_VM_RUN,
 	JSL_VM_ARCHIVER /* builds an archive for JVMs of another kind */
+};
+
+/* A relative path gets the working directory as its prefix. */
+#define JSL_RUNNER__VOLUME_PATH_SIZE (JSL_VOLUME_PATH_SIZE + sizeof("/var/task"))
+
+/** The volume of an instance; see job/volume.h. */
+struct jsl_runner__volume {
+	uint64_t id;
+	char path[JSL_RUNNER__VOLUME_PATH_SIZE]; /* relative only without a sandbox */
+	bool is_in_task;  /* in a sandbox, it lies in the tree of an archive */
+	bool hides_files; /* of the job itself */
+	char *dir;	  /* NULL: it has not been given yet */
+	uint64_t reserve_bytes;
+	int lock_fd; /* -1: none */
 };
 
 /**
@@ -59,6 +74,9 @@ struct jsl_runner__profile {
 	uint32_t concurrency;	    /* calls that its limits allow for from the start */
 	uint32_t streams;	    /* connections to its server beyond those calls */
 	bool hibernates;	    /* its heap can shrink, and it may load jsl-twin.so */
+	/* A JVM with a volume serves only the job that has it. */
+	uint64_t volume_id;			 /* 0: none */
+	const struct jsl_runner__volume *volume; /* borrowed for the start */
 };
 
 /**
@@ -73,7 +91,7 @@ void jsl_runner__profile_make(enum jsl_runner__kind kind,
 bool jsl_runner__profile_is_same(const struct jsl_runner__profile *a,
 				 const struct jsl_runner__profile *b);
 
-/** True if the JVM has files, destinations or options that came from a user. */
+/** True if the JVM has files, destinations, options or a volume of a user. */
 bool jsl_runner__profile_is_custom(const struct jsl_runner__profile *p);
 
 /** True if the JVM has a directory for the classes of a job on its class path. */

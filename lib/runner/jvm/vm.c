@@ -651,11 +651,15 @@ static void on_exited(struct jsl_runner__vm *vm, const struct jsl_box_message *m
 		vm->owner.ops->on_files(vm->owner.arg, m, e->fds, e->n_fds);
 }
 
-static void on_sleep(struct jsl_runner__vm *vm, const struct jsl_box_message *m,
-		     struct enclosure *e)
+static void on_response(struct jsl_runner__vm *vm, const struct jsl_box_message *m,
+			struct enclosure *e)
 {
-	if (vm->owner.ops->on_sleep != NULL)
-		vm->owner.ops->on_sleep(vm->owner.arg, m, e->fds, e->n_fds);
+	const struct jsl_runner__vm_ops *ops = vm->owner.ops;
+
+	if (m->type == JSL_BOX_PAUSED && ops->on_paused != NULL)
+		ops->on_paused(vm->owner.arg, m->serial);
+	else if (ops->on_sleep != NULL)
+		ops->on_sleep(vm->owner.arg, m, e->fds, e->n_fds);
 }
 
 static void vm_abandon(struct jsl_runner__vm *vm)
@@ -701,7 +705,7 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 	} else if (m.type == JSL_BOX_WANTS_WATCHER) {
 		on_wants_watcher(vm);
 	} else {
-		on_sleep(vm, &m, &e);
+		on_response(vm, &m, &e);
 	}
 	for (size_t i = 0; i < e.n_fds; i++)
 		jsl_io_close(&e.fds[i]);
@@ -721,6 +725,16 @@ static void on_child(evutil_socket_t fd, short what, void *arg)
 	(void)jsl_runner__child_reap(&vm->child, 0);
 	if (vm->state != JSL_VM_ENDED)
 		wind_down(vm, JSL_VM_STOPPING);
+	jsl_runner__kick(vm->host);
+}
+
+static void on_keeper(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_runner__vm *vm = arg;
+
+	(void)fd;
+	(void)what;
+	(void)jsl_runner__child_reap(&vm->keeper, 0);
 	jsl_runner__kick(vm->host);
 }
 
@@ -750,6 +764,8 @@ static void vm_io_deinit(struct jsl_runner__vm *vm)
 		evbuffer_free(vm->to_vm);
 	if (vm->child.pidfd >= 0)
 		event_del(&vm->ended_ev);
+	if (vm->keeper.pidfd >= 0)
+		event_del(&vm->keeper_ev);
 }
 
 static void watch_stream(struct jsl_runner__stream *s, struct event_base *base,
@@ -779,6 +795,11 @@ static void vm_watch(struct jsl_runner__vm *vm)
 	if (vm->child.pidfd >= 0) {
 		event_assign(&vm->ended_ev, base, vm->child.pidfd, EV_READ, on_child, vm);
 		(void)event_add(&vm->ended_ev, NULL);
+	}
+	if (vm->keeper.pidfd >= 0) {
+		event_assign(&vm->keeper_ev, base, vm->keeper.pidfd, EV_READ, on_keeper,
+			     vm);
+		(void)event_add(&vm->keeper_ev, NULL);
 	}
 }
 
@@ -821,6 +842,8 @@ static void vm_free(struct jsl_runner__vm *vm)
 	if (!jsl_runner__child_reap(&vm->child, GRACE_MS))
 		jsl_runner__child_kill(&vm->child);
 	(void)jsl_runner__child_reap(&vm->child, JSL_RUNNER__REAP_MS);
+	if (!jsl_runner__child_reap(&vm->keeper, JSL_RUNNER__REAP_MS))
+		jsl_io_close(&vm->keeper.pidfd); /* it must keep the lock */
 	jsl_runner__cgroup_deinit(&vm->group, &vm->host->groups);
 	jsl_runner__cgroup_deinit(&vm->cpu_group, &vm->host->cpu_groups);
 	if (vm->profile.bundle != NULL)
@@ -847,7 +870,7 @@ int jsl_runner__vm_new(struct jsl_runner__vm **ret_vm, struct jsl_runner__vms *v
 		profile->bundle->n_vms++;
 	vm->priority = priority;
 	vm->child.pidfd = vm->control = vm->stdin_fd = vm->stdin_reader = -1;
-	vm->classes_fd = -1;
+	vm->keeper.pidfd = vm->classes_fd = -1;
 	vm->frames.fd = vm->out.fd = vm->err.fd = vm->setup.fd = -1;
 	jsl_list_init(&vm->link);
 	evtimer_assign(&vm->kill_timer, vm->host->base, on_kill_timer, vm);
@@ -857,6 +880,7 @@ int jsl_runner__vm_new(struct jsl_runner__vm **ret_vm, struct jsl_runner__vms *v
 	vm->profile.files = NULL;
 	vm->profile.sockets = NULL;
 	vm->profile.launch = NULL;
+	vm->profile.volume = NULL;
 	if (err != 0) {
 		vm_free(vm);
 		return err;
@@ -905,9 +929,22 @@ void jsl_runner__vms_reap(struct jsl_runner__vms *vms)
 		struct jsl_runner__vm *vm =
 			jsl_container_of(it, struct jsl_runner__vm, link);
 
-		if (vm->state == JSL_VM_ENDED && vm->child.pidfd < 0)
+		if (vm->state == JSL_VM_ENDED && vm->child.pidfd < 0 &&
+		    vm->keeper.pidfd < 0)
 			vm_free(vm);
 	}
+}
+
+bool jsl_runner__vms_have_volume(const struct jsl_runner__vms *vms, uint64_t id)
+{
+	jsl_list_foreach (it, &vms->all) {
+		const struct jsl_runner__vm *vm =
+			jsl_container_of(it, struct jsl_runner__vm, link);
+
+		if (vm->profile.volume_id == id)
+			return true;
+	}
+	return false;
 }
 
 void jsl_runner__vms_deinit(struct jsl_runner__vms *vms)

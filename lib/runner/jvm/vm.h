@@ -67,6 +67,8 @@ struct jsl_runner__vm_ops {
 	void (*on_files)(void *arg, const struct jsl_box_message *m, int *fds, size_t n);
 	/** JSL_BOX_SUSPENDED, DROPPED or RESUMED has arrived. @fds as for on_files. */
 	void (*on_sleep)(void *arg, const struct jsl_box_message *m, int *fds, size_t n);
+	/** JSL_BOX_PAUSED has arrived. */
+	void (*on_paused)(void *arg, uint32_t serial);
 	/** The deadline has come. Returns the ms by which to postpone it, or 0. */
 	uint32_t (*on_deadline)(void *arg);
 	/** The JVM has ended, all of its output was delivered, and vm->exit is final. */
@@ -131,6 +133,8 @@ struct jsl_runner__vm {
 	struct event ended_ev;	 /* the pidfd */
 	struct event kill_timer; /* limits the states STOPPING and ENDED */
 	pid_t box_pid;		 /* jsl-box, leader of its session; 0: not known yet */
+	struct jsl_runner__child keeper; /* of its volume; see box/keep.c */
+	struct event keeper_ev;
 	struct jsl_runner__cgroup group;     /* in host->groups */
 	struct jsl_runner__cgroup cpu_group; /* in host->cpu_groups */
 
@@ -163,6 +167,9 @@ void jsl_runner__vms_deinit(struct jsl_runner__vms *vms);
 
 /** Free the JVMs that have ended and whose processes are gone. */
 void jsl_runner__vms_reap(struct jsl_runner__vms *vms);
+
+/** True if a JVM that has not been reaped has the volume @id. */
+bool jsl_runner__vms_have_volume(const struct jsl_runner__vms *vms, uint64_t id);
 
 /**
  * Start a JVM with its first owner. Returns 0 with *@ret_vm, which stays valid until the

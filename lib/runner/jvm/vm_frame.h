@@ -79,6 +79,8 @@
  * have JARS and JDKS. With an archive they have TASK and the fields of its manifest; RUN
  * with CHECK then only checks the class to start, and ENDED has HANDLER.
  *
+ * START has VOLUME if the agent could otherwise write files of the job into a volume.
+ *
  * UNPACK fills a bundle. It has JARS, RESERVE, perhaps TASK, the layout, and the bundle's
  * stored files. ENDED has the fields of the manifest, NAME and UNPACKED.
  *
@@ -219,6 +221,7 @@ enum jsl_runner__tag {
 	JSL_TAG_CREDIT = 91,  /* u32: further bytes */
 	JSL_TAG_ENDLESS = 92, /* empty */
 	JSL_TAG_CANDIDATE = 93, /* empty: see jsl_instance_opts.is_candidate */
+	JSL_TAG_VOLUME = 94,	/* its path below the working directory */
 };
 
 enum jsl_runner__call_flag {

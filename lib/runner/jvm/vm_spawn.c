@@ -20,6 +20,7 @@
 
 #include "base/cleanup.h"
 #include "base/log.h"
+#include "base/util.h"
 #include "io/release.h"
 #include "runner/box/box_proto.h"
 #include "runner/jvm/command.h"
@@ -27,7 +28,7 @@
 #include "runner/jvm/vm_int.h"
 #include "runner/network/sockets.h"
 
-enum { CHILD_FDS = JSL_BOX_FD_TWIN + 1 };
+enum { CHILD_FDS = JSL_BOX_FD_KEEPER + 1 };
 
 _Static_assert(CHILD_FDS <= JSL_RUNNER__CHILD_FDS_MAX, "a child must get all of them");
 
@@ -136,13 +137,26 @@ static int make_surroundings(const struct jsl_runner__launch *l, int *theirs)
 	return err;
 }
 
-static int open_twin(const struct jsl_runner__host *host, int *theirs)
+/** The keeper holds the lock of the volume from before the sandbox exists; see
+ * box/keep.c. */
+static int start_keeper(struct jsl_runner__vm *vm, int *theirs)
 {
-	int err = open_file(host->twin, &theirs[JSL_BOX_FD_TWIN]);
+	char *const argv[] = {vm->host->box, (char *)JSL_BOX_KEEP, NULL};
+	const int null = theirs[0], lock = vm->profile.volume->lock_fd;
+	int fds[] = {null, null, null, [JSL_BOX_FD_CONTROL] = -1, lock};
+	const struct jsl_runner__child_opts o = {.path = argv[0],
+						 .argv = argv,
+						 .fds = fds,
+						 .n_fds = JSL_COUNT(fds) - (lock < 0),
+						 .survives = true};
+	int pair[2], err;
 
-	for (int fd = JSL_BOX_FD_HOSTS; err == 0 && fd < JSL_BOX_FD_TWIN; fd++)
-		if (theirs[fd] < 0)
-			err = open_file("/dev/null", &theirs[fd]);
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair) < 0)
+		return -errno;
+	fds[JSL_BOX_FD_CONTROL] = pair[0];
+	theirs[JSL_BOX_FD_KEEPER] = pair[1];
+	err = jsl_runner__child_spawn(&vm->keeper, &o);
+	(void)close(pair[0]);
 	return err;
 }
 
@@ -154,6 +168,16 @@ static size_t count_fds(const int *theirs)
 	while (n > JSL_BOX_FD_HOSTS && theirs[n - 1] < 0)
 		n--;
 	return n;
+}
+
+static int fill_gaps(int *theirs)
+{
+	int err = 0;
+
+	for (size_t fd = JSL_BOX_FD_HOSTS; err == 0 && fd < count_fds(theirs); fd++)
+		if (theirs[fd] < 0)
+			err = open_file("/dev/null", &theirs[fd]);
+	return err;
 }
 
 static int make_streams(struct jsl_runner__vm *vm, int *theirs)
@@ -203,7 +227,11 @@ static int make_ends(struct jsl_runner__vm *vm, int *theirs)
 	if (err == 0 && vm->profile.application)
 		err = make_surroundings(vm->profile.launch, theirs);
 	if (err == 0 && jsl_runner__command_has_twin(vm->host, &vm->profile))
-		err = open_twin(vm->host, theirs);
+		err = open_file(vm->host->twin, &theirs[JSL_BOX_FD_TWIN]);
+	if (err == 0 && vm->profile.volume != NULL)
+		err = start_keeper(vm, theirs);
+	if (err == 0)
+		err = fill_gaps(theirs);
 	vm->to_vm = evbuffer_new();
 	return err == 0 && vm->to_vm == NULL ? -ENOMEM : err;
 }
@@ -251,6 +279,22 @@ static enum jsl_runner__pid_ns pid_ns(struct jsl_runner__host *host)
 	return host->pid_ns;
 }
 
+/** Build the command, and add the shortcut to the volume to @o if it needs one. */
+static int make_command(const struct jsl_runner__vm *vm, struct jsl_runner__child_opts *o,
+			struct jsl_runner__command *ret_c)
+{
+	struct jsl_runner__profile p = vm->profile;
+	struct jsl_runner__volume seen;
+
+	if (p.volume != NULL) {
+		seen = *p.volume;
+		seen.dir = (char *)jsl_runner__shortcut(&o->shortcuts, &vm->host->user,
+							seen.dir);
+		p.volume = &seen;
+	}
+	return jsl_runner__command_init(ret_c, vm->host, &p);
+}
+
 static int spawn(struct jsl_runner__vm *vm, int *theirs)
 {
 	struct jsl_runner__host *host = vm->host;
@@ -268,7 +312,7 @@ static int spawn(struct jsl_runner__vm *vm, int *theirs)
 	struct jsl_runner__command c;
 	int stdout_fd = theirs[1], err;
 
-	err = jsl_runner__command_init(&c, host, &vm->profile);
+	err = make_command(vm, &o, &c);
 	if (err == 0) {
 		o.path = c.argv[0];
 		o.argv = c.argv;

@@ -335,6 +335,9 @@ static int exceeded(struct jsl_runner__result *res, const struct jsl_runner__fac
 		err = jsl_runner__result_set(res, JSL_STATUS_MEMORY_LIMIT,
 					     "File lock limit exceeded: %d",
 					     JSL_BOX_LOCKS_MAX);
+	else if (f->jvm.used.hit == JSL_BOX_HIT_RESERVE)
+		err = jsl_runner__result_set(res, JSL_STATUS_DISK_LIMIT,
+					     JSL_RUNNER__NO_RESERVE);
 	else if (f->jvm.used.hit == JSL_BOX_HIT_FROZEN)
 		err = jsl_runner__result_set(
 			res, JSL_STATUS_TIME_LIMIT,

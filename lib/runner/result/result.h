@@ -16,7 +16,10 @@
 #include "runner/result/probe.h"
 
 #define JSL_RUNNER__BAD_STATUS "The handler answered with a status outside 100 to 999"
-#define JSL_RUNNER__BAD_FILE   "The worker could not read the input or the expected output"
+#define JSL_RUNNER__NO_RESERVE                                                        \
+	"The instance kept writing to its volume while the worker's disk was almost " \
+	"full. The operator must free disk space"
+#define JSL_RUNNER__BAD_FILE "The worker could not read the input or the expected output"
 
 /** Why a start has timed out. */
 enum jsl_runner__delay {

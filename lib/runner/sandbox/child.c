@@ -114,6 +114,9 @@ static void drop_user(const struct jsl_runner__child_opts *o)
 
 static void make_shortcuts(const struct jsl_runner__child_opts *o)
 {
+	for (size_t i = 0; i < o->shortcuts.n; i++)
+		if (access(o->shortcuts.paths[i], F_OK) < 0)
+			fail(o->shortcuts.paths[i]);
 	if (jsl_runner__shortcuts_mount(&o->shortcuts, o->uid, o->gid))
 		return;
 	say("the sandbox's user needs permission to enter all directories above ");
@@ -203,7 +206,8 @@ static void __attribute__((noreturn)) run_child(const struct jsl_runner__child_o
 	umask(0022);
 	if (chdir("/") < 0)
 		fail("chdir");
-	die_with_parent(b, stat);
+	if (!o->survives)
+		die_with_parent(b, stat);
 	if (o->path == NULL)
 		_exit(write(2, TRIAL_OK, strlen(TRIAL_OK)) < 0);
 	execve(o->path, o->argv, env);

@@ -24,6 +24,7 @@ struct jsl_runner__child_opts {
 	uid_t uid;
 	gid_t gid;
 	bool background;   /* at a low priority */
+	bool survives;	   /* it does not die with the runner */
 	const int *groups; /* cgroup.procs of the groups to join; borrowed */
 	size_t n_groups;
 	enum jsl_runner__pid_ns pid_ns;
@@ -40,12 +41,12 @@ struct jsl_runner__child {
  * With 19, a JVM took 98 s to start on a machine with a load of 10.
  */
 #define JSL_RUNNER__BACKGROUND_NICE 5
-#define JSL_RUNNER__CHILD_FDS_MAX   17
+#define JSL_RUNNER__CHILD_FDS_MAX   18
 #define JSL_RUNNER__REAP_MS	    10000 /* for a killed process to end */
 
 /**
- * Start a process that dies with this thread. An error after the fork is written to the
- * child's descriptor 2.
+ * Start a process that dies with this thread, unless it @survives. An error after the
+ * fork is written to the child's descriptor 2.
  *
  * Returns 0 with *@ret_child (given: collect it with jsl_runner__child_reap()), or
  * -errno.

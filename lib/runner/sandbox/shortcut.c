@@ -23,7 +23,8 @@ static const char *const places[JSL_RUNNER__SHORTCUTS_MAX] = {TOP "/0", TOP "/1"
 const char *jsl_runner__shortcut(struct jsl_runner__shortcuts *s,
 				 const struct jsl_runner__user *user, const char *path)
 {
-	if (!user->drop || jsl_runner__may_read(user, path) != -EACCES)
+	/* Also for a missing path, whose error would otherwise be about permissions. */
+	if (!user->drop || jsl_runner__may_read(user, path) == 0)
 		return path;
 	assert(s->n < JSL_RUNNER__SHORTCUTS_MAX);
 	s->paths[s->n] = path;

@@ -138,6 +138,7 @@ public final class Frame {
 	public static final int CREDIT = 91; /* u32: further bytes that the sender may send */
 	public static final int ENDLESS = 92; /* empty: the response is an event stream */
 	static final int CANDIDATE = 93; /* empty: the start tests a new deployment */
+	public static final int VOLUME = 94; /* its path below the working directory */
 
 	/* flags of CALL */
 	public static final int CALL_MAY_STREAM = 1; /* event streams and large responses */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 package jsl.agent.server;
 
+import jsl.agent.jvm.Pauses;
 import jsl.agent.jvm.Threads;
 import jsl.agent.protocol.Frame;
 import jsl.agent.protocol.FrameWriter;
@@ -34,8 +35,11 @@ final class HealthCheck extends Thread {
 	}
 
 	private int checkAcrossSleep() {
+		long beganNs = System.nanoTime();
 		int result = check();
 
+		if (result == Probe.UNANSWERED && Pauses.since(beganNs) > 0)
+			isExcused = true;
 		if (!isExcused)
 			return result;
 		isExcused = false;

@@ -12,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import jsl.agent.call.Call;
 import jsl.agent.call.Failure;
 import jsl.agent.call.Response;
+import jsl.agent.jvm.Pauses;
 import jsl.agent.protocol.Frame;
 
 /**
@@ -155,6 +156,8 @@ final class ServerLink implements Call.Listener {
 		long leftNs = request == null || request.call.upload != null || isStreaming() ? wallNs
 			: request.beganNs + wallNs - nowNs;
 
+		if (leftNs <= 0)
+			leftNs += Pauses.since(request.beganNs);
 		if (leftNs > 0)
 			return leftNs;
 		end().fail(TIMED_OUT);
