@@ -27,7 +27,7 @@ import wrk
 from fixture import Client, expect, release_programs, wait_for
 from functions import parse_arguments, timed_ms, verdict
 from functions_systems import HANDLER, Cluster
-from services import SPRING_HEAP_MB, SPRING_PATH, spring_jar, upload
+from services import SPRING_HEAP_MB, SPRING_IN_MEMORY, SPRING_PATH, spring_jar, upload
 
 CORES = len(os.sched_getaffinity(0))
 APPLICATIONS, FIRST_PORT = 20, 29601
@@ -46,7 +46,7 @@ def plain_starts_ms(count: int) -> float:
 
     def start(port: int) -> None:
         processes.start(f"java{port}", ["java", f"-Xmx{SPRING_HEAP_MB}m", "-jar", spring_jar(),
-                                        f"--server.port={port}"], processes.dir)
+                                        SPRING_IN_MEMORY, f"--server.port={port}"], processes.dir)
         client = Client(f"127.0.0.1:{port}")
         wait_for("Spring Boot", lambda: client.try_send("GET", SPRING_PATH).status == 200)
 
@@ -59,8 +59,9 @@ def plain_starts_ms(count: int) -> float:
 def restart(_args: argparse.Namespace) -> None:
     cluster = Cluster(1, "functions { memory-mb = 8192 }")
     names = [f"notes{number}" for number in range(APPLICATIONS)]
-    function = {"archive": upload(cluster, spring_jar()), "server": True,
-                "health_path": SPRING_PATH, "limits": {"memory_mb": SPRING_HEAP_MB}}
+    function = {"archive": upload(cluster, spring_jar()), "args": [SPRING_IN_MEMORY],
+                "server": True, "health_path": SPRING_PATH,
+                "limits": {"memory_mb": SPRING_HEAP_MB}}
 
     def start() -> None:
         cluster.fixture.start()

@@ -40,6 +40,7 @@ DRIVER = "/usr/share/java/postgresql.jar"
 DATABASE_PORT, PASSWORD = 29603, "benchmark"
 WARM_UP_STEPS, STEP_S, IDLE_JIT_S = 30, 10, 0.5
 SPRING_HEAP_MB, SPRING_PATH = 256, "/actuator/health"
+SPRING_IN_MEMORY = "--spring.profiles.active=memory"  # instead of a database file on a volume
 QUERIES = """import com.sun.net.httpserver.*;
 import java.sql.*;
 
@@ -168,7 +169,7 @@ def spring_jar() -> Path:
 
 def start_spring(alone: Server) -> None:
     alone.lab.start("java", ["java", f"-Xmx{SPRING_HEAP_MB}m", "-jar", spring_jar(),
-                             f"--server.port={alone.port}"], alone.dir)
+                             SPRING_IN_MEMORY, f"--server.port={alone.port}"], alone.dir)
     wait_for("Spring Boot", lambda: alone.try_send("GET", SPRING_PATH).status == 200)
 
 
@@ -178,7 +179,7 @@ def deploy_spring(cluster: Cluster) -> str:
     with zipfile.ZipFile(jar, "a") as archive:
         archive.comment = str(time.time_ns()).encode()  # so that the cluster lacks this file
     subprocess.run([BIN / "jsl-client", "-g", cluster.url(), "deploy", "notes", jar, "--server",
-                    "--max-instances=1", f"--memory-mb={SPRING_HEAP_MB}"],
+                    "--max-instances=1", f"--memory-mb={SPRING_HEAP_MB}", "--", SPRING_IN_MEMORY],
                    check=True, capture_output=True)
     return "/fn/notes" + SPRING_PATH
 

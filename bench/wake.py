@@ -32,7 +32,7 @@ from fixture.jdks import choose_jdks, java_version
 from fixture.sleep import instances, wait_for_state
 from functions import parse_arguments, timed_ms, verdict
 from functions_systems import Cluster, Server, memory_mb
-from services import SPRING_HEAP_MB, SPRING_PATH, spring_jar, upload
+from services import SPRING_HEAP_MB, SPRING_IN_MEMORY, SPRING_PATH, spring_jar, upload
 
 MB = 1 << 20
 PLAIN, WAKE = "java -jar", "jsl, from an image"
@@ -46,8 +46,9 @@ APPLICATIONS, MEMORY_MB, CALLS, CALLS_PER_S = 100, 2048, 300, 1
 def deploy(cluster: Cluster, name: str, **fields: object) -> str:
     """Returns the path of a call, which has been called once."""
     cluster.ok("PUT", f"/functions/{name}", {
-        "archive": upload(cluster, spring_jar()), "server": True, "hibernate": True,
-        "max_instances": 1, "start_ms": 180_000, "limits": {"memory_mb": SPRING_HEAP_MB}} | fields)
+        "archive": upload(cluster, spring_jar()), "args": [SPRING_IN_MEMORY], "server": True,
+        "hibernate": True, "max_instances": 1, "start_ms": 180_000,
+        "limits": {"memory_mb": SPRING_HEAP_MB}} | fields)
     path = f"/fn/{name}{SPRING_PATH}"
     cluster.ok("GET", path)
     return path
@@ -96,7 +97,8 @@ def train_aot_cache(java: Path, directory: Path) -> list[str]:
     for arguments in (
             ["-Djarmode=tools", "-jar", str(spring_jar()), "extract",
              "--destination", str(directory)],
-            [HEAP, f"-XX:AOTCacheOutput={cache}", "-Dspring.context.exit=onRefresh", "-jar", jar]):
+            [HEAP, f"-XX:AOTCacheOutput={cache}", "-Dspring.context.exit=onRefresh", "-jar", jar,
+             SPRING_IN_MEMORY]):
         subprocess.run([str(java), *arguments], check=True, capture_output=True)
     return [str(java), HEAP, "-XX:AOTMode=on", f"-XX:AOTCache={cache}", "-jar", jar]
 
@@ -105,7 +107,8 @@ def startup_ms(command: list[str]) -> float:
     server = Server(29601)
 
     def start() -> None:
-        server.lab.start("java", [*command, f"--server.port={server.port}"], server.dir)
+        server.lab.start("java", [*command, SPRING_IN_MEMORY, f"--server.port={server.port}"],
+                         server.dir)
         wait_for("Spring Boot", lambda: server.try_send("GET", SPRING_PATH).status == 200,
                  interval_s=0.01)
 

@@ -11,7 +11,7 @@ examples_programs = \
 	%D%/table \
 	%D%/upper \
 	%D%/watch
-EXTRA_DIST += %D%/spring-boot/pom.xml %D%/spring-boot/src
+EXTRA_DIST += %D%/spring-boot/jsl.json %D%/spring-boot/pom.xml %D%/spring-boot/src
 
 if ENABLE_TESTS
 check_PROGRAMS += $(examples_programs)

@@ -38,8 +38,8 @@ def main() -> None:
                           SPRING_SECURITY_USER_PASSWORD="password-of-the-test")
         subprocess.run([f"{BIN}/jsl-client", "deploy", "notes", str(jar), "--server",
                         "--access", "public", "--domain", DOMAIN, "--max-instances", "1",
-                        "--max-body-mb", "500", "--env", "SPRING_SECURITY_USER_PASSWORD"],
-                       check=True)
+                        "--max-body-mb", "500", "--env", "SPRING_SECURITY_USER_PASSWORD",
+                        "--env", "SPRING_PROFILES_ACTIVE=memory"], check=True)
         # Unlike the browser, this client verifies the certificate.
         site.ok("GET", "/login")
 

@@ -12,6 +12,7 @@ COMMANDS = "jsl-client init\njsl-client deploy"
 
 def row(name: str, project: Path, path: str, guide: str = "frameworks") -> Row:
     def check(run: Run) -> None:
+        (run.project / "jsl.json").unlink(missing_ok=True)
         printed = run.shell(f"{COMMANDS} 2>&1")
         expect("not built" not in printed, f"init has missed the artifact:\n{printed}")
         function = re.findall(rf"http://([\w-]+)\.{DOMAIN}", printed)[0]

@@ -18,7 +18,8 @@ from fixture.sleep import instances
 from server_rows import PASSWORD, query
 
 APPS = SOURCE / "tests/apps"
-SPRING: list[object] = [maven.package(SOURCE / "examples/spring-boot") / "target/notes.jar"]
+SPRING: list[object] = [maven.package(SOURCE / "examples/spring-boot") / "target/notes.jar",
+                        "--env=SPRING_PROFILES_ACTIVE=memory"]
 QUARKUS = [maven.package(APPS / "quarkus") / "target/quarkus-app", "--main-jar=quarkus-run.jar"]
 PRODUCTS = maven.package(APPS / "products") / "target"
 FUSEKI = [PRODUCTS / "jena-fuseki-server.jar", "--port=3030", "--", "--mem", "/ds"]

@@ -25,7 +25,8 @@ wait_for "both workers" led_with 2
 
 export JSL_GATEWAY=$url SPRING_SECURITY_USER_PASSWORD='password of the test'
 "$JSL_BIN/jsl-client" deploy notes "$notes/target/notes.jar" --server \
-	--env SPRING_SECURITY_USER_PASSWORD || fail "the deployment of the jar"
+	--env SPRING_PROFILES_ACTIVE=memory --env SPRING_SECURITY_USER_PASSWORD ||
+	fail "the deployment of the jar"
 "$JSL_BIN/jsl-client" deploy counter "$counter/target/counter.zip" \
 	--handler counter.Counter || fail "the deployment of the zip"
 

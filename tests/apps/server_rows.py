@@ -89,9 +89,9 @@ def spring_mvc(side: Side) -> None:
 
 
 def spring_example(run: Run) -> None:
-    """The first rounds of the quiet soak, with the example's embedded database."""
+    """The first rounds of the quiet soak, with the example's database in memory."""
     run.shell(f"SPRING_SECURITY_USER_PASSWORD={PASSWORD} jsl-client deploy example target/notes.jar"
-              " --server --env SPRING_SECURITY_USER_PASSWORD")
+              " --server --env SPRING_SECURITY_USER_PASSWORD --env SPRING_PROFILES_ACTIVE=memory")
     notes = quiet.Site(run.api.address, "example")
     quiet.log_in(notes, PASSWORD)
     for number in 1, 2, 3:

@@ -123,7 +123,8 @@ def install() -> None:
             {INSTALL} /srv/debs/*.deb
             jsl-setup {DOMAIN}
             JSL_TOKEN_FILE=/etc/jsl/token jsl-client deploy notes /root/jsl/notes.jar --server \
-                --access public --max-instances 1 --env SPRING_AUTOCONFIGURE_EXCLUDE={LOGIN}""")
+                --access public --max-instances 1 --env SPRING_PROFILES_ACTIVE=memory \
+                --env SPRING_AUTOCONFIGURE_EXCLUDE={LOGIN}""")
 
 
 def make_newer_packages() -> None:

@@ -14,9 +14,11 @@ import org.springframework.web.server.ResponseStatusException;
 @Controller
 class NoteController {
 	private final NoteRepository notes;
+	private final DatabaseFile file;
 
-	NoteController(NoteRepository notes) {
+	NoteController(NoteRepository notes, DatabaseFile file) {
 		this.notes = notes;
+		this.file = file;
 	}
 
 	@GetMapping("/")
@@ -35,6 +37,7 @@ class NoteController {
 					"A note must have 1 to " + Note.MAX_LENGTH + " characters.");
 		}
 		notes.save(new Note(user.getName(), text));
+		file.sync();
 		return "redirect:/";
 	}
 }
