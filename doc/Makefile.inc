@@ -43,6 +43,7 @@ dist_docreference_DATA = \
 	%D%/reference/files.md \
 	%D%/reference/functions.md \
 	%D%/reference/releases.md \
+	%D%/reference/volumes.md \
 	%D%/reference/grading.md \
 	%D%/reference/http.md \
 	%D%/reference/java-runtime.md \
