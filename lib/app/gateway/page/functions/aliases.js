@@ -12,6 +12,7 @@ const ALIAS = /^[A-Za-z][\w.-]{0,63}$/;
 const ALIAS_RULE = "1 to 64 letters, digits, dots, hyphens or underscores, and a letter first";
 const NO_ALIASES =
 	"No aliases. An alias such as prod gives callers a URL that stays on one version until you move it.";
+const WITH_VOLUME = "A function with a volume runs only its newest version, so it has no aliases.";
 
 const aliasPath = (name, alias) => `${pathOf(name)}/aliases/${alias}`;
 
@@ -73,7 +74,7 @@ function remove(alias) {
 }
 
 /** @param {OpenFunction} fn */
-export function showAliases({ name, aliases }) {
+export function showAliases({ name, aliases, volume }) {
 	const rows = Object.entries(aliases).map(([alias, version]) =>
 		row(
 			[el("b", "", alias), small(` → version ${version}`)],
@@ -84,7 +85,8 @@ export function showAliases({ name, aliases }) {
 			),
 		),
 	);
-	fillRows($("fn-aliases"), rows, NO_ALIASES);
+	fillRows($("fn-aliases"), rows, volume ? WITH_VOLUME : NO_ALIASES);
+	$("fn-add-alias").hidden = Boolean(volume);
 }
 
 $("fn-add-alias").onclick = create;

@@ -95,11 +95,12 @@ async function send() {
 
 /** A version or alias that is gone stays chosen, so that no other one gets the call. */
 function showVersions(chosen) {
-	const { aliases, versions } = current();
+	const { aliases, versions, volume } = current();
+	const callable = volume ? versions.slice(0, 1) : versions;
 	const options = [
 		new Option("Newest", ""),
 		...Object.entries(aliases).map(([alias, to]) => new Option(`@${alias} (${to})`, alias)),
-		...versions.map(({ version }) => new Option(`Version ${version}`, `${version}`)),
+		...callable.map(({ version }) => new Option(`Version ${version}`, `${version}`)),
 	];
 	if (!options.some(option => option.value === chosen))
 		options.push(new Option(`@${chosen} (missing)`, chosen));

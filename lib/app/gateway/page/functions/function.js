@@ -15,6 +15,7 @@ import { warningsOf } from "./rollout.js";
 import { mayUse, pageOf, urlOf } from "./routes.js";
 import { settingsTab } from "./settings.js";
 import { versionsTab } from "./versions.js";
+import { volumeUsage } from "./volume.js";
 
 const TABS = [callTab, logTab, instancesTab, metricsTab, versionsTab, settingsTab];
 
@@ -52,6 +53,7 @@ function showHeading(fn) {
 	const port = location.port && `:${location.port}`;
 	const places = [place("URL", urlOf(fn.name))];
 	if (fn.host) places.push(place("Own host", `${location.protocol}//${fn.host}${port}/`));
+	if (fn.volume_status) places.push(["Volume", ...volumeUsage(fn.volume_status)]);
 	fill($("fn-places"), facts(places));
 }
 

@@ -22,7 +22,8 @@ const mayBeApplication = fn => fn.hosting && Boolean(offered.applications) && !f
 
 /** @type {Record<string, Partial<Resource>>} What the table of fields does not say. */
 const DETAILS = {
-	retries: { applies: fn => !fn.request?.cases },
+	retries: { applies: fn => !fn.request?.cases && !fn.volume },
+	max_instances: { applies: fn => fn.kind !== "program" && !fn.volume },
 	repeat: { choices: { false: "Only GET and HEAD", true: "Every method" } },
 	event: { choices: EVENTS, applies: fn => fn.kind === "handler" },
 	network: { example: "db.example:5432" },

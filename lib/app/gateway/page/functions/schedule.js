@@ -62,7 +62,7 @@ function nextRun({ next_run, hosting, key_deleted }) {
 
 /** @param {OpenFunction} fn */
 export function showSchedule(fn) {
-	const { name, schedule, hosting } = fn;
+	const { name, schedule, hosting, volume } = fn;
 	const jobs = el("a", { href: `#jobs?function=${name}` }, `Jobs of ${name}`);
 	const times = schedule
 		? [
@@ -71,7 +71,7 @@ export function showSchedule(fn) {
 			]
 		: [["Times", "None"]];
 	fill($("fn-schedule"), facts([...times, ["Past runs", jobs]]));
-	$("fn-schedule-card").hidden = !hosting && !schedule;
+	$("fn-schedule-card").hidden = (!hosting || Boolean(volume)) && !schedule;
 	$("fn-set-schedule").hidden = !hosting;
 	$("fn-end-schedule").hidden = !schedule;
 }

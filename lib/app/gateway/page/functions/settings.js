@@ -11,14 +11,16 @@ import { showResources } from "./resources.js";
 import { goTo, pathOf } from "./routes.js";
 import { showSchedule } from "./schedule.js";
 import { showVariables } from "./variables.js";
+import { showVolume } from "./volume.js";
 
 async function remove() {
-	const { name, versions } = current();
+	const { name, versions, volume } = current();
 	const loss = versions.some(version => version.task) ? await lossOfResults(name) : "";
-	const text = `All its versions, aliases and variables are lost, and its calls will fail. ${loss}`;
+	const kept = volume ? `Its volume is kept until you run jsl-client volume ${name} delete.` : "";
+	const text = `All its versions, aliases and variables are lost, and its calls will fail. ${loss || kept}`;
 	const submit = () => request(pathOf(name), { method: "DELETE" });
 	if (await confirmLoss(`Delete ${name}?`, text, "Delete", submit))
-		goTo("#functions", `${name} is deleted.`);
+		goTo("#functions", `${name} is deleted. ${kept}`.trim());
 }
 
 /** @type {Tab} */
@@ -30,6 +32,7 @@ export const settingsTab = {
 		showSchedule(fn);
 		showAccess(fn);
 		showDomains(fn);
+		showVolume(fn);
 		showResources(fn);
 	},
 };

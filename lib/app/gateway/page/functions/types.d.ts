@@ -50,12 +50,24 @@ interface ListedFunction extends FunctionVersion {
 	problems?: Record<"code" | "message", string>[];
 }
 
+/** The optional fields are present if its worker has reported them. */
+interface Volume extends Record<"name" | "path" | "state", string> {
+	volume_mb: number;
+	worker: number | string;
+	used_bytes?: number;
+	files?: number;
+	problem?: string;
+}
+
 interface DeployedFunction extends ListedFunction {
 	path: string;
 	host: string | null;
 	env?: string[];
 	network?: string[];
 	services?: string[];
+	volume?: string;
+	volume_mb?: number;
+	volume_status?: Volume;
 	application?: true;
 	warnings?: string[];
 }

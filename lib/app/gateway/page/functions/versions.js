@@ -11,7 +11,7 @@ const HASH_CHARS = 12;
 
 /** A number never means other code, so a rollback stores a copy of the old version. */
 function rollBack(version) {
-	const { version: newest } = current();
+	const { version: newest, volume } = current();
 	const describe = copy =>
 		copy.version === newest
 			? `Version ${newest} already equals version ${version}.`
@@ -20,7 +20,11 @@ function rollBack(version) {
 		title: `Roll back to version ${version}?`,
 		content: [
 			el("p", "", `A copy of version ${version} becomes the newest, and takes the calls.`),
-			small("Variables and aliases stay as they are. To roll an alias back, move it."),
+			small(
+				volume
+					? "Only the code changes. The volume keeps the data that newer versions have written."
+					: "Variables and aliases stay as they are. To roll an alias back, move it.",
+			),
 		],
 		verb: "Roll back",
 		send: (name, fields, signal) =>
@@ -55,7 +59,7 @@ function versionRow(fn, kept) {
 		actions(
 			!isNewest && rowButton("Roll back", `to version ${version}`, () => rollBack(version)),
 			!archive && link("Edit", `#edit/${fn.name}@${version}`),
-			link("Call", `${pageOf(fn)}/call?version=${version}`),
+			(isNewest || !fn.volume) && link("Call", `${pageOf(fn)}/call?version=${version}`),
 		),
 	);
 }
