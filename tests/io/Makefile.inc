@@ -65,6 +65,8 @@ EXTRA_DIST += %D%/fake_cluster.h %D%/gateway_fixture.h %D%/scripted_leader.h
 %C%_test_backup_route_SOURCES = %D%/test_backup_route.c $(fake_clock)
 %C%_test_backup_route_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_test_exchange_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
+c_tests += %D%/test_volume_routes
+%C%_test_volume_routes_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 c_tests += %D%/test_function_logs
 %C%_test_function_logs_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_function_logs_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=write,--wrap=jsl_disk_measure_dir

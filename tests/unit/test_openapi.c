@@ -282,6 +282,9 @@ START_TEST(has_the_fields_of_bodies)
 	check_object(jsl_fields_request, component("schemas", "Request"));
 	check_object(jsl_fields_key, component("schemas", "KeyRequest"));
 	check_object(jsl_fields_alias, component("schemas", "AliasRequest"));
+	check_object(jsl_fields_resize_volume,
+		     component("schemas", "ResizeVolumeRequest"));
+	check_object(jsl_fields_adopt_volume, component("schemas", "AdoptVolumeRequest"));
 	json_decref(document);
 }
 END_TEST
