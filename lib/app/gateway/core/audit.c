@@ -156,6 +156,9 @@ static char *settings_of(ProtobufCBinaryData packed)
 	settings.domains = request->domains;
 	settings.has_deadline = request->has_deadline;
 	settings.deadline = request->deadline;
+	settings.volume = request->volume;
+	settings.has_volume_mb = request->has_volume_mb;
+	settings.volume_mb = request->volume_mb;
 	settings.has_force = settings.force = request->force;
 	settings.owner = request->owner;
 	fields = jsl_fields_json(jsl_fields_request, &settings.base);
