@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Exports and imports when one end is slow or fails. The test is the leader, the worker
- * and the client. tests/integration/volumes/routes.py has real archives.
+ * and the client. volume_routes.py among the integration tests has real archives.
  */
 
 #include "config.h"

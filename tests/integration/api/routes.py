@@ -62,7 +62,7 @@ class Examples(unittest.TestCase):
             elif path.startswith("/known-host"):
                 self.assertIn("trusted-proxies", answer.body["detail"])  # --dev has none
             elif path.startswith("/volumes/"):
-                self.assertEqual(answer.status, 404, answer)  # volumes/routes.py has a volume
+                self.assertEqual(answer.status, 404, answer)  # volume_routes.py has a volume
             else:
                 self.assertLess(answer.status, 300, (method, path, answer))
             if (method, path) == ("POST", "/jobs"):
