@@ -39,6 +39,7 @@ PKG_CHECK_MODULES([YAML], [yaml-0.1 >= 0.2])
 PKG_CHECK_MODULES([ZLIB], [zlib >= 1.2.11])
 PKG_CHECK_MODULES([SECCOMP], [libseccomp >= 2.5])
 PKG_CHECK_MODULES([PAGER], [liblz4 >= 1.9 libcrypto >= 3.0])
+PKG_CHECK_MODULES([ARCHIVE], [libarchive >= 3.6 libzstd >= 1.4])
 # Only a test and a benchmark use the HTTP server of libevent.
 PKG_CHECK_MODULES([EVHTTP], [libevent_extra >= 2.1])
 JSL_PROG([JAVAC], [javac], [default-jdk-headless])

@@ -16,6 +16,7 @@ include $(srcdir)/lib/cluster/Makefile.inc
 include $(srcdir)/lib/wire/Makefile.inc
 include $(srcdir)/lib/io/Makefile.inc
 include $(srcdir)/lib/runner/Makefile.inc
+include $(srcdir)/lib/runner/volume/Makefile.inc
 include $(srcdir)/lib/node/Makefile.inc
 include $(srcdir)/lib/app/Makefile.inc
 

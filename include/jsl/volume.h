@@ -80,6 +80,11 @@ struct jsl_volume_result {
 	 */
 	uint64_t bytes;
 	uint64_t files; /**< The number of names in the directory, at any depth. */
+	/**
+	 * 1 if names were created, removed or moved during a measurement, which may then
+	 * have missed files. A measurement while the writer is paused is exact.
+	 */
+	uint64_t may_be_low;
 };
 
 /** The options of a task. Start from JSL_VOLUME_TASK_OPTS_INIT. */

@@ -6,6 +6,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/runner_int.h \
 	%D%/schedule.c %D%/schedule.h \
 	%D%/sleep_check.c %D%/sleep_check.h \
+	%D%/volume_tasks.c \
 	%D%/cds/archive_file.c %D%/cds/archive_file.h \
 	%D%/cds/archives.c %D%/cds/archives.h \
 	%D%/cds/builder.c %D%/cds/builder.h \

@@ -19,6 +19,7 @@
 #include "runner/job/spec.h"
 #include "runner/runner_int.h"
 #include "runner/schedule.h"
+#include "runner/volume/task.h"
 
 static int find_files(struct jsl_runner *r, const struct jsl_runner_opts *opts,
 		      char *errmsg, size_t size)
@@ -89,6 +90,7 @@ static void init(struct jsl_runner *r, const struct jsl_runner_opts *opts)
 	jsl_runner__jobs_init(&r->jobs, &r->pool, &r->source, &r->bundles,
 			      opts->class_cache_bytes);
 	jsl_runner__instances_init(&r->instances, &r->jobs, &r->images);
+	jsl_list_init(&r->volume_tasks);
 }
 
 int jsl_runner_new(struct jsl_runner **ret_r, const struct jsl_runner_opts *given,
@@ -134,6 +136,7 @@ void jsl_runner_free(struct jsl_runner *r)
 		return;
 	if (r->gone != NULL)
 		*r->gone = true;
+	jsl_runner__volume_tasks_deinit(&r->volume_tasks);
 	jsl_runner__instances_deinit(&r->instances);
 	jsl_runner__jobs_deinit(&r->jobs);
 	jsl_runner__vms_deinit(&r->vms);

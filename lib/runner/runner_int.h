@@ -17,6 +17,7 @@
  *   job       the steps of a job, which owns a compiler and then a run JVM
  *   grading   judges the output of a job
  *   instance  the owner of a JVM that serves calls
+ *   volume    the tasks that work on persistent directories, and jsl-volume
  *
  * A layer calls only lower layers, and none of them sees struct jsl_runner. The files at
  * the top create the layers and drive them.
@@ -38,6 +39,7 @@ struct jsl_runner {
 	struct jsl_runner__pool pool;
 	struct jsl_runner__jobs jobs;
 	struct jsl_runner__instances instances;
+	struct jsl_list volume_tasks;
 
 	struct event work; /* runs the scheduler */
 	uint32_t slots;

@@ -21,7 +21,7 @@ port_base=$((20000 + $$ % 120 * 100))
 
 # copy_helpers: for isolation = none. The user of the jobs may not reach the build tree.
 copy_helpers() {
-	install -m 755 "$JSL_BUILD"/lib/runner/{jsl-box,jsl-agent.jar,jsl-pager,jsl-twin.so} "$dir"
+	install -m 755 "$JSL_BUILD"/lib/runner/{jsl-box,jsl-agent.jar,jsl-pager,jsl-twin.so,jsl-volume} "$dir"
 	export JSL_BOX=$dir/jsl-box JSL_AGENT_JAR=$dir/jsl-agent.jar
 }
 

@@ -193,6 +193,11 @@ c_tests += %D%/test_runner_uptime
 %C%_test_runner_uptime_SOURCES = %D%/test_runner_uptime.c $(instance_fixture) $(fake_clock)
 c_tests += %D%/test_runner_image
 %C%_test_runner_image_SOURCES = %D%/test_runner_image.c $(fake_clock)
+task_fixture = %D%/task_fixture.c %D%/task_fixture.h $(runner_processes)
+c_tests += %D%/test_volume_archives %D%/test_volume_mirror %D%/test_volume_tasks
+%C%_test_volume_archives_SOURCES = %D%/test_volume_archives.c $(task_fixture)
+%C%_test_volume_mirror_SOURCES = %D%/test_volume_mirror.c $(task_fixture)
+%C%_test_volume_tasks_SOURCES = %D%/test_volume_tasks.c $(task_fixture)
 c_tests += %D%/test_runner_owner
 %C%_test_runner_owner_SOURCES = %D%/test_runner_owner.c $(instance_fixture) $(fake_clock)
 # Timeouts of a minute or longer; tests/timers.txt lists them.

@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 struct copies {
-	char dir[32], jar[64], box[64], pager[64], twin[64];
+	char dir[32], jar[64], box[64], pager[64], twin[64], volume[64];
 };
 
 static inline void copy_file(const char *from, const char *to, mode_t mode)
@@ -51,10 +51,12 @@ static inline void copies_init(struct copies *c, mode_t mode)
 	snprintf(c->box, sizeof(c->box), "%s/box", c->dir);
 	snprintf(c->pager, sizeof(c->pager), "%s/jsl-pager", c->dir);
 	snprintf(c->twin, sizeof(c->twin), "%s/jsl-twin.so", c->dir);
+	snprintf(c->volume, sizeof(c->volume), "%s/jsl-volume", c->dir);
 	copy_helper("jsl-agent.jar", c->jar, mode);
 	copy_helper("jsl-box", c->box, mode);
 	copy_helper("jsl-pager", c->pager, mode);
 	copy_helper("jsl-twin.so", c->twin, mode);
+	copy_helper("jsl-volume", c->volume, mode);
 	ck_assert_int_eq(chmod(c->dir, mode), 0);
 }
 
@@ -68,6 +70,7 @@ static inline void copies_become_nobody(const struct copies *c)
 	ck_assert_int_eq(chown(c->box, NOBODY, NOBODY), 0);
 	ck_assert_int_eq(chown(c->pager, NOBODY, NOBODY), 0);
 	ck_assert_int_eq(chown(c->twin, NOBODY, NOBODY), 0);
+	ck_assert_int_eq(chown(c->volume, NOBODY, NOBODY), 0);
 	ck_assert_int_eq(setgroups(0, NULL), 0);
 	ck_assert_int_eq(setgid(NOBODY), 0);
 	ck_assert_int_eq(setuid(NOBODY), 0);
@@ -80,6 +83,7 @@ static inline void copies_deinit(struct copies *c)
 	unlink(c->box);
 	unlink(c->pager);
 	unlink(c->twin);
+	unlink(c->volume);
 	rmdir(c->dir);
 }
 

@@ -24,6 +24,7 @@ lib/io               | base journal request                        | libc event 
 lib/runner/box       | base                                        | libc seccomp
 lib/runner/twin      | runner/box                                  | libc
 lib/runner/pager     | base                                        | libc openssl lz4
+lib/runner/volume/helper | base                                    | libc archive zlib zstd
 lib/runner           | base request io runner                      | libc event
 lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
 lib/app/files        | base                                        | pure protobuf
@@ -50,7 +51,7 @@ TABLE
 # and those before it. The files at the top of the part come last.
 cat >"$tmp/order" <<'ORDER'
 lib/app/store     | model client state objects leader api
-lib/runner        | box twin pager sandbox network host files jvm cds pool result job grading instance
+lib/runner        | box twin pager sandbox network host files jvm cds pool result job grading instance volume/helper volume
 lib/app/functions | model router pool pool/state pool/dispatch pool/release pool/eviction pool/start pool/control
 lib/app/peer      | files volumes host restore
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
@@ -79,8 +80,10 @@ function library(h) {
 	if (h ~ /^jansson/) return "jansson"
 	if (h ~ /^curl\//) return "curl"
 	if (h ~ /^seccomp/) return "seccomp"
+	if (h ~ /^archive(_entry)?\.h/) return "archive"
 	if (h ~ /^lz4\.h/) return "lz4"
 	if (h ~ /^zlib\.h/) return "zlib"
+	if (h ~ /^zstd\.h/) return "zstd"
 	if (h ~ /^check\.h/) return "check"
 	return ""
 }

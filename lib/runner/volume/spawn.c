@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The sandbox of jsl-volume; see spawn.h. Its directories are mounts, because ".." leads
+ * out of a directory that is passed as a descriptor. Without isolation they are passed
+ * that way, since the runner's user may be unable to reach them.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+
+#include "base/cleanup.h"
+#include "base/format.h"
+#include "base/util.h"
+#include "io/release.h"
+#include "runner/jvm/command_int.h"
+#include "runner/volume/helper/volume_proto.h"
+#include "runner/volume/spawn.h"
+
+#define PROGRAM_IN_BOX "/jsl-volume"
+
+struct start {
+	struct jsl_runner__host *host;
+	const struct jsl_volume_task_opts *opts;
+	const char *dirs[JSL_VOLUME_DIRS]; /* NULL: the task does not have it */
+	int fds[JSL_VOLUME_FDS];	   /* of the child */
+	struct jsl_runner__child_opts child;
+	struct jsl_runner__command command;
+};
+
+static bool is_sandboxed(const struct start *s)
+{
+	return s->host->isolation != JSL_ISOLATION_NONE;
+}
+
+static void add_dirs(struct start *s)
+{
+	static const char *const places[] = JSL_VOLUME_PLACES;
+	bool writes_dir =
+		s->opts->kind == JSL_VOLUME_IMPORT || s->opts->kind == JSL_VOLUME_CLEAR;
+
+	for (size_t i = 0; i < JSL_VOLUME_DIRS && s->dirs[i] != NULL; i++) {
+		const char *from = jsl_runner__shortcut(&s->child.shortcuts,
+							&s->host->user, s->dirs[i]);
+
+		jsl_runner__args_mount(&s->command,
+				       i > 0 || writes_dir ? "--bind" : "--ro-bind", from,
+				       places[i]);
+	}
+}
+
+/**
+ * There is no --new-session. The child already has a session without a terminal, and
+ * signals and priorities must reach jsl-volume through that process group.
+ */
+static void add_bwrap(struct start *s)
+{
+	static const char *const namespaces[] = {
+		"--unshare-user", "--unshare-pid", "--unshare-net", "--unshare-ipc",
+		"--unshare-uts", "--unshare-cgroup-try", "--as-pid-1",
+		"--die-with-parent", "--clearenv", "--uid", "1000", "--gid", "1000",
+		/* These apply only to the files of the runner's user. */
+		"--cap-add", "CAP_DAC_OVERRIDE", "--cap-add", "CAP_DAC_READ_SEARCH",
+		"--cap-add", "CAP_FOWNER", NULL};
+	static const char *const libraries[] = {"/lib",		  "/lib64",
+						"/usr/lib",	  "/usr/lib64",
+						"/usr/local/lib", "/etc/ld.so.cache"};
+	struct jsl_runner__command *c = &s->command;
+
+	jsl_runner__arg(c, "%s", s->host->bwrap);
+	jsl_runner__args(c, namespaces);
+	for (size_t i = 0; i < JSL_COUNT(libraries); i++)
+		jsl_runner__args_mount(c, "--ro-bind-try", libraries[i], libraries[i]);
+	add_dirs(s);
+	jsl_runner__args(c, (const char *const[]){"--perms", "0555", "--file", NULL});
+	jsl_runner__arg(c, "%d", JSL_VOLUME_FD_SELF);
+	jsl_runner__args(c, (const char *const[]){PROGRAM_IN_BOX, "--remount-ro", "/",
+						  "--chdir", "/", "--", PROGRAM_IN_BOX,
+						  NULL});
+}
+
+static int open_program(struct start *s)
+{
+	const char *box = s->host->box, *slash = strrchr(box, '/');
+	int dir_len = slash != NULL ? (int)(slash + 1 - box) : 0;
+	jsl_autofree char *path = jsl_format("%.*sjsl-volume", dir_len, box);
+
+	if (path == NULL)
+		return -ENOMEM;
+	s->fds[JSL_VOLUME_FD_SELF] = open(path, O_RDONLY | O_CLOEXEC);
+	if (s->fds[JSL_VOLUME_FD_SELF] < 0)
+		return errno == ENOENT ? -ENOPKG : -errno;
+	return 0;
+}
+
+static int make_pair(int type, int *ret_ours, int *ret_theirs)
+{
+	int pair[2];
+
+	if (socketpair(AF_UNIX, type | SOCK_CLOEXEC, 0, pair) < 0)
+		return -errno;
+	*ret_ours = pair[0];
+	*ret_theirs = pair[1];
+	return fcntl(pair[0], F_SETFL, O_NONBLOCK) < 0 ? -errno : 0;
+}
+
+/** Returns "" if the id is unknown. */
+static void read_boot_id(char ret_id[JSL_VOLUME_BOOT_ID_BYTES])
+{
+	jsl_autoclose int fd =
+		open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
+
+	if (fd < 0 || read(fd, ret_id, JSL_VOLUME_BOOT_ID_BYTES) < 0)
+		ret_id[0] = '\0';
+}
+
+/**
+ * Fill @request. A directory that cannot be opened is noted there, so that the task
+ * fails in the same way with and without a sandbox.
+ */
+static void open_dirs(struct start *s, struct jsl_volume_request *request)
+{
+	for (size_t i = 0; i < JSL_VOLUME_DIRS && s->dirs[i] != NULL; i++) {
+		jsl_autoclose int fd = open(s->dirs[i], O_PATH | O_DIRECTORY | O_CLOEXEC);
+
+		if (fd < 0) {
+			request->dir_err = -errno;
+			memset(s->dirs, 0, sizeof(s->dirs));
+		} else if (!is_sandboxed(s)) {
+			s->fds[JSL_VOLUME_FD_DIRS + i] = jsl_steal_fd(&fd);
+		}
+	}
+}
+
+static int send_request(struct start *s, int control)
+{
+	struct jsl_volume_request request = {.kind = s->opts->kind,
+					     .compression = s->opts->compression,
+					     .max_bytes = s->opts->max_bytes,
+					     .reserve_bytes = s->opts->reserve_bytes,
+					     .is_sandboxed = is_sandboxed(s)};
+
+	read_boot_id(request.boot_id);
+	open_dirs(s, &request);
+	return send(control, &request, sizeof(request), MSG_NOSIGNAL) < 0 ? -errno : 0;
+}
+
+/** A mirror task needs normal priority in the end; see run_in_background(). */
+static bool is_background(const struct start *s)
+{
+	if (s->opts->kind == JSL_VOLUME_MIRROR)
+		return s->host->can_background;
+	return s->opts->kind != JSL_VOLUME_IMPORT;
+}
+
+static enum jsl_runner__pid_ns pid_ns(const struct start *s)
+{
+	struct jsl_runner__host *host = s->host;
+
+	if (!is_sandboxed(s))
+		return JSL_PID_NS_NONE;
+	if (host->pid_ns == JSL_PID_NS_NONE)
+		host->pid_ns = jsl_runner__child_pid_ns(host->user.drop, host->user.uid,
+							host->user.gid);
+	return host->pid_ns;
+}
+
+static int start_child(struct start *s, struct jsl_runner__volume_process *p)
+{
+	jsl_autoclose int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	int fds[JSL_VOLUME_FDS];
+
+	if (null < 0)
+		return -errno;
+	if (is_sandboxed(s))
+		add_bwrap(s);
+	else
+		jsl_runner__arg(&s->command, "/proc/self/fd/%d", JSL_VOLUME_FD_SELF);
+	if (s->command.failed)
+		return -ENOMEM;
+	for (size_t i = 0; i < JSL_VOLUME_FDS; i++)
+		fds[i] = s->fds[i] >= 0 ? s->fds[i] : null;
+	fds[STDERR_FILENO] = p->errors;
+	if (s->opts->lock_fd >= 0)
+		fds[JSL_VOLUME_FD_LOCK] = (int)s->opts->lock_fd;
+	s->child = (struct jsl_runner__child_opts){.path = s->command.argv[0],
+						   .argv = s->command.argv,
+						   .fds = fds,
+						   .n_fds = JSL_VOLUME_FDS,
+						   .drop = s->host->user.drop,
+						   .uid = s->host->user.uid,
+						   .gid = s->host->user.gid,
+						   .background = is_background(s),
+						   .pid_ns = pid_ns(s),
+						   .shortcuts = s->child.shortcuts};
+	return jsl_runner__child_spawn(&p->child, &s->child);
+}
+
+static int make_ends(struct start *s, struct jsl_runner__volume_process *p)
+{
+	int err = make_pair(SOCK_SEQPACKET, &p->control, &s->fds[JSL_VOLUME_FD_CONTROL]);
+
+	if (err == 0)
+		err = make_pair(SOCK_STREAM, &p->data, &s->fds[JSL_VOLUME_FD_DATA]);
+	if (err != 0)
+		return err;
+	p->errors = memfd_create("jsl-errors", MFD_CLOEXEC);
+	return p->errors < 0 ? -errno : 0;
+}
+
+int jsl_runner__volume_spawn(struct jsl_runner__volume_process *p,
+			     struct jsl_runner__host *host,
+			     const struct jsl_volume_task_opts *opts)
+{
+	struct start s = {.host = host, .opts = opts, .dirs = {opts->dir}};
+	int err;
+
+	*p = (struct jsl_runner__volume_process){
+		.child.pidfd = -1, .control = -1, .data = -1, .errors = -1};
+	if (!jsl_runner__host_find_bwrap(host))
+		return -ENOPKG;
+	if (opts->kind == JSL_VOLUME_MIRROR) {
+		s.dirs[JSL_VOLUME_DIR_MIRROR] = opts->mirror;
+		s.dirs[JSL_VOLUME_DIR_INDEX] = opts->index;
+	}
+	for (size_t i = 0; i < JSL_VOLUME_FDS; i++)
+		s.fds[i] = -1;
+	err = open_program(&s);
+	if (err == 0)
+		err = make_ends(&s, p);
+	if (err == 0)
+		err = send_request(&s, p->control);
+	if (err == 0)
+		err = start_child(&s, p);
+	jsl_runner__command_deinit(&s.command);
+	for (size_t i = 0; i < JSL_VOLUME_FDS; i++)
+		jsl_io_close(&s.fds[i]);
+	return err;
+}
