@@ -39,3 +39,11 @@ nodist_%C%_libjsl_functions_proto_la_SOURCES = %D%/functions.pb-c.c %D%/function
 BUILT_SOURCES += %D%/functions.pb-c.h
 CLEANFILES += %D%/functions.pb-c.c %D%/functions.pb-c.h
 EXTRA_DIST += %D%/functions.proto
+
+# The state file of a volume.
+noinst_LTLIBRARIES += %D%/libjsl-volume-proto.la
+nodist_%C%_libjsl_volume_proto_la_SOURCES = %D%/volume.pb-c.c %D%/volume.pb-c.h
+%C%_libjsl_volume_proto_la_CFLAGS = $(%C%_libjsl_proto_la_CFLAGS)
+BUILT_SOURCES += %D%/volume.pb-c.h
+CLEANFILES += %D%/volume.pb-c.c %D%/volume.pb-c.h
+EXTRA_DIST += %D%/volume.proto

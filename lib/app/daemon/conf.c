@@ -658,6 +658,7 @@ void jsl_conf_free(struct jsl_conf *conf)
 	free(conf->runner.user);
 	free(conf->functions.network.items);
 	free(conf->functions.hibernation_dir);
+	free(conf->volumes.dir);
 	free(conf->cluster.name);
 	free(conf->cluster.secret_file);
 	if (conf->items != NULL)

@@ -130,6 +130,10 @@ struct jsl_conf {
 		uint32_t max_sleeping;
 		uint64_t max_sleep_ms;
 	} functions;
+	struct {
+		bool enabled;
+		char *dir; /* NULL: the default */
+	} volumes;
 };
 
 /**

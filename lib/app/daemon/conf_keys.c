@@ -239,6 +239,11 @@ static const struct jsl_conf__key functions_keys[] = {
 	U64("max-sleep-ms", functions.max_sleep_ms, 1, 365 * DAY_MS, DAY_MS),
 	{0},
 };
+static const struct jsl_conf__key volumes_keys[] = {
+	BOOL("enabled", volumes.enabled, 1),
+	STR("dir", volumes.dir, PATH_BYTES, NULL),
+	{0},
+};
 static const struct jsl_conf__key cache_keys[] = {
 	U32("size-mb", cache.size_mb, 1, 1048576, 64),
 	BOOL("invalidate-on-leader-change", cache.invalidate_on_leader_change, 1),
@@ -247,19 +252,13 @@ static const struct jsl_conf__key cache_keys[] = {
 #undef OBJ
 
 const struct jsl_conf__section jsl_conf__sections[] = {
-	{"cluster", false, cluster_keys},
-	{"peer", true, peer_keys},
-	{"gateway", true, gateway_keys},
-	{"election", false, election_keys},
-	{"gossip", false, gossip_keys},
-	{"queue", false, queue_keys},
-	{"runner", false, runner_keys},
-	{"gateway-limits", false, limits_keys},
-	{"log", false, log_keys},
-	{"cache", false, cache_keys},
-	{"jobs", false, jobs_keys},
-	{"functions", false, functions_keys},
-	{0},
+	{"cluster", false, cluster_keys}, {"peer", true, peer_keys},
+	{"gateway", true, gateway_keys},  {"election", false, election_keys},
+	{"gossip", false, gossip_keys},	  {"queue", false, queue_keys},
+	{"runner", false, runner_keys},	  {"gateway-limits", false, limits_keys},
+	{"log", false, log_keys},	  {"cache", false, cache_keys},
+	{"jobs", false, jobs_keys},	  {"functions", false, functions_keys},
+	{"volumes", false, volumes_keys}, {0},
 };
 
 const struct jsl_conf__section jsl_conf__jdk = {"jdk", true, jdk_keys};

@@ -160,6 +160,8 @@ static int start_nodes(struct dev *v)
 	printf("the web page is at http://%s/\n", text);
 	if (v->daemon.options->data_dir == NULL)
 		puts("all data is deleted at exit; use --data-dir DIR to keep it");
+	if (v->daemon.options->data_dir == NULL && v->daemon.conf->volumes.dir == NULL)
+		puts("volumes are temporary too");
 	return 0;
 }
 

@@ -2,7 +2,8 @@
 noinst_LTLIBRARIES += %D%/libjsl-peer.la
 
 %C%_libjsl_peer_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
-%C%_libjsl_peer_la_LIBADD = $(EVENT_LIBS)
+%C%_libjsl_peer_la_LIBADD = lib/app/volumes/libjsl-volumes.la \
+	proto/libjsl-volume-proto.la $(EVENT_LIBS)
 %C%_libjsl_peer_la_SOURCES = \
 	%D%/daemon.c %D%/daemon.h \
 	%D%/java.c %D%/java.h \
@@ -35,5 +36,15 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/timer.c \
 	%D%/host/transcript.c %D%/host/transcript.h \
 	%D%/host/versions.c \
+	%D%/host/volumes.c \
 	%D%/restore/restore.c %D%/restore/restore.h \
-	%D%/restore/restore_files.c %D%/restore/restore_files.h
+	%D%/restore/restore_files.c %D%/restore/restore_files.h \
+	%D%/volumes/access.c \
+	%D%/volumes/actions.c \
+	%D%/volumes/layout.c %D%/volumes/layout.h \
+	%D%/volumes/report.c \
+	%D%/volumes/tasks.c \
+	%D%/volumes/transfers.c \
+	%D%/volumes/usage.c \
+	%D%/volumes/volumes.c %D%/volumes/volumes.h %D%/volumes/volumes_int.h \
+	%D%/volumes/writer.c

@@ -368,7 +368,7 @@ static uint64_t features_of(const struct jsl_conf *conf)
 			    JSL_FEATURE_GRADING | JSL_FEATURE_VARIABLES |
 			    JSL_FEATURE_RELEASES | JSL_FEATURE_STREAMS |
 			    JSL_FEATURE_SERVICES | JSL_FEATURE_HIBERNATION |
-			    JSL_FEATURE_SAMPLES | JSL_FEATURE_PRODUCTS;
+			    JSL_FEATURE_SAMPLES | JSL_FEATURE_PRODUCTS | JSL_FEATURE_VOLUMES;
 
 	if (conf->runner.loopback)
 		features |= JSL_FEATURE_LOOPBACK;
@@ -413,6 +413,7 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	r = make_files(p, node->data_dir);
 	if (r != 0)
 		return r;
+	host_open_volumes(p->host, node->data_dir);
 	host_start(p->host, peer);
 	jsl_peer_observe(peer, on_output, on_fit, p);
 	return 0;

@@ -25,6 +25,7 @@ struct host_call {
 	struct jsl_blob *request;
 	struct jsl_call
 		call; /* borrows from the request, but has a reference to its stream */
+	uint64_t called_number; /* the pool may choose a newer version (V4) */
 	uint64_t arrived_us;
 	bool cancelled;
 	bool has_head; /* then `call` has only its request_id */
@@ -114,6 +115,11 @@ static void respond(struct host *h, const struct host_call *c,
 	answer->woken = c->pooled.woken;
 	answer->wake_us = c->pooled.wake_us;
 	jsl_pool_fill_answer(h->pool, c->pooled.number, answer);
+	if (c->pooled.number != c->called_number) {
+		const struct host_version *v = host__version(h, c->pooled.number);
+
+		answer->version = v != NULL ? v->settings.version : 0;
+	}
 	if (c->cancelled)
 		h->answers[answer->kind]++;
 	else
@@ -135,6 +141,17 @@ static void refuse(struct host *h, uint64_t id, enum jsl_refusal refusal, const 
 	reply(h, id, &answer);
 }
 
+static void refuse_cycle(struct host *h, uint64_t id)
+{
+	struct jsl_message_answer answer = {
+		.kind = JSL_ANSWER_FULL,
+		.result.message =
+			"the function is starting, and may be waiting for the "
+			"caller; a function with a volume has no second instance"};
+
+	reply(h, id, &answer);
+}
+
 static struct host_call *add_call(struct host *h, const struct jsl_node_request *request,
 				  const struct jsl_message_call *m)
 {
@@ -143,6 +160,7 @@ static struct host_call *add_call(struct host *h, const struct jsl_node_request 
 	if (c == NULL)
 		return NULL;
 	*c = (struct host_call){.call = m->call,
+				.called_number = m->number,
 				.pooled = {.number = m->number,
 					   .revision = m->revision,
 					   .rollout = m->rollout,
@@ -211,6 +229,10 @@ void host__call(struct host *h, const struct jsl_node_request *request)
 		refuse(h, request->id, JSL_REFUSAL_UNKNOWN, "the worker has no leader");
 		return;
 	}
+	if (m.terms.nested && h->volumes != NULL && host__delays_own_start(h, &m)) {
+		refuse_cycle(h, request->id);
+		return;
+	}
 	c = add_call(h, request, &m);
 	if (c == NULL) {
 		refuse(h, request->id, JSL_REFUSAL_UNABLE, "the worker is out of memory");
@@ -245,6 +267,8 @@ void host_cancel(struct host *h, uint64_t id)
 
 	if (node == NULL) {
 		jsl_logs_cancel(h->logs, id);
+		if (h->volumes != NULL)
+			peer_volumes_cancel(h->volumes, id);
 		return;
 	}
 	abandon(h, now_us, jsl_container_of(node, struct host_call, node));
@@ -265,7 +289,11 @@ void host__reject(struct host *h, const struct jsl_pool_action *a)
 
 	if (a->rejection == JSL_POOL_WAITED)
 		host__note_lost_call(h, jsl_now_us(), a->number, a->call->queue_us);
-	if (a->rejection == JSL_POOL_START_FAILED) {
+	if (a->rejection == JSL_POOL_START_FAILED && v->lacks_volume) {
+		answer.kind = JSL_ANSWER_FULL;
+		answer.result.message =
+			"the function's volume is full or unavailable: see its log";
+	} else if (a->rejection == JSL_POOL_START_FAILED) {
 		answer.result.status = v->status;
 		answer.result.detail = v->detail;
 		if (v->message != NULL)

@@ -180,6 +180,11 @@ static void examine_minimum(struct diagnosis *d, uint64_t now_us,
 void diagnosis_examine(struct diagnosis *d, uint64_t now_us,
 		       const struct diagnosis_facts *facts)
 {
+	if (facts->volume != NULL)
+		report(d, facts->endpoint, facts->volume->code, "%s",
+		       facts->volume->text);
+	if (facts->volume != NULL && facts->volume->prevents_starts)
+		return;
 	if (facts->pool.failed_starts > 0)
 		report_failed_start(d, facts);
 	else

@@ -143,7 +143,7 @@ static bool hand_over_all(struct host *h, uint64_t now_us)
 	jsl_map_foreach (it, &h->versions) {
 		const Store__Endpoint *e = jsl_catalog_get(h->catalog, it->key.lo);
 
-		if (e != NULL)
+		if (e != NULL && e->volume == NULL)
 			pending |= hand_over(h, now_us, e, members, n);
 	}
 	return pending;
@@ -177,6 +177,15 @@ static bool is_only_worker(const struct host *h)
 		if (host__is_other_worker(h, &members[i]))
 			return false;
 	return true;
+}
+
+/* V2. No other worker can take the calls of such an instance. */
+static bool has_mounted_volume(const struct host *h)
+{
+	jsl_list_foreach (it, &h->instances)
+		if (host_instance_of(it)->volume.is_mounted)
+			return true;
+	return false;
 }
 
 static uint64_t drain_us(const struct host *h)
@@ -229,7 +238,9 @@ static void shorten_finish(struct host *h, uint64_t now_us)
 uint64_t host__drain(struct host *h, uint64_t now_us)
 {
 	if (h->phase == HOST_HANDING_OVER && !hand_over_all(h, now_us))
-		enter(h, now_us, is_only_worker(h) ? HOST_LINGERING : HOST_FINISHING);
+		enter(h, now_us,
+		      is_only_worker(h) || has_mounted_volume(h) ? HOST_LINGERING
+								 : HOST_FINISHING);
 	if (h->phase == HOST_LINGERING && !must_linger(h, now_us))
 		enter(h, now_us, HOST_FINISHING);
 	if (h->phase == HOST_FINISHING && h->has_lingered)

@@ -101,6 +101,8 @@ static void sample(struct host *h, uint64_t now_us)
 
 	host__measure(h, now_us);
 	host__report_output(h);
+	if (h->volumes != NULL)
+		peer_volumes_sample(h->volumes, now_us);
 	sample_cores(h, now_us, stats.waiting > 0);
 	if (stats.starting + stats.hibernating > 0 ||
 	    stats.running + stats.waiting + stats.streams > 0)
@@ -178,6 +180,11 @@ void host_take(struct host *h, const struct jsl_node_request *request)
 		break;
 	case JSL_MESSAGE_THREADS:
 		host__dump_threads(h, request->id, query_of(request->data));
+		return;
+	case JSL_MESSAGE_VOLUME:
+		if (h->volumes == NULL)
+			break;
+		peer_volumes_take(h->volumes, request, query_of(request->data));
 		return;
 	default: break;
 	}
@@ -266,6 +273,11 @@ struct host *host_new(struct daemon_node *owner, struct jsl_store *store)
 	return h;
 }
 
+void host_open_volumes(struct host *h, const char *data_dir)
+{
+	h->volumes = peer_volumes_new(h->owner, data_dir);
+}
+
 void host_start(struct host *h, struct jsl_peer *peer)
 {
 	h->peer = peer;
@@ -273,6 +285,9 @@ void host_start(struct host *h, struct jsl_peer *peer)
 	h->runner = jsl_peer_runner(peer);
 	h->owner->arg = h;
 	h->owner->on_change = on_change;
+	if (h->volumes != NULL)
+		peer_volumes_start(h->volumes, h->store, h->runner,
+				   &host__volume_callbacks, h);
 }
 
 void host_free(struct host *h)
@@ -284,6 +299,7 @@ void host_free(struct host *h)
 	host__end_restore(h);
 	host__close_memos(h);
 	host__free_instances(h);
+	peer_volumes_free(h->volumes);
 	host__free_dump_requests(h);
 	diagnosis_deinit(&h->diagnosis);
 	jsl_pool_free(h->pool);

@@ -28,6 +28,8 @@ struct host *host_new(struct daemon_node *owner, struct jsl_store *store);
 int host_open_logs(struct host *h, const char *data_dir);
 /** Likewise for the versions that the worker had before its restart (W28). */
 int host_open_memos(struct host *h, const char *data_dir);
+/** Likewise for the volumes. A worker that cannot have any continues without them. */
+void host_open_volumes(struct host *h, const char *data_dir);
 /** Call this with the new peer (borrowed), before the loop runs. */
 void host_start(struct host *h, struct jsl_peer *peer);
 /** Kills the instances. Call it before the peer and the store are freed. NULL is fine.

@@ -21,6 +21,7 @@
 #include "app/peer/host/machine.h"
 #include "app/peer/host/memo_file.h"
 #include "app/peer/host/transcript.h"
+#include "app/peer/volumes/volumes.h"
 #include "base/map.h"
 #include "base/util.h"
 
@@ -52,12 +53,15 @@ struct host_version {
 	struct jsl_record *record;
 	struct jsl_logs_key log_key;
 	bool has_log_key;
-	struct jsl_blob *code;		      /* an encoded spec, or NULL */
-	struct jsl_version_settings settings; /* for new instances */
+	struct jsl_blob *code;			   /* an encoded spec, or NULL */
+	struct jsl_version_settings settings;	   /* for new instances */
+	char volume_path[JSL_VOLUME_PATH_MAX + 1]; /* likewise; "": it has no volume */
+	uint32_t volume_mb;
 
 	/* Why its last instance has failed. The texts may be NULL. */
 	enum jsl_status status;
 	char *message, *detail;
+	bool lacks_volume;
 
 	/* Only a candidate has these (W14). */
 	uint64_t rollout;
@@ -71,6 +75,14 @@ struct host_sleep {
 	uint64_t waking_since_us;
 };
 
+/** All members are 0 for an instance without a volume. */
+struct host_volume {
+	struct peer_claim claim;
+	struct jsl_spec *spec; /* until the instance is ready */
+	bool is_mounted, is_admitted, is_refused;
+	char why[PEER_VOLUME_TEXT_MAX]; /* the instance is stopped or refused, or "" */
+};
+
 struct host_instance {
 	struct jsl_list link;
 	struct host *host;
@@ -82,6 +94,7 @@ struct host_instance {
 	uint64_t id, started_us;
 	bool ready, health_path_fails, is_out_of_memory, is_cut;
 	struct host_sleep sleep;
+	struct host_volume volume;
 	struct transcript transcript; /* while it is a candidate */
 	enum jsl_pool_stop
 		stop; /* JSL_POOL_STOP_DRAINED unless the pool has another reason */
@@ -118,6 +131,7 @@ struct host {
 	struct jsl_pool *pool;
 	struct jsl_records *records;
 	struct jsl_logs *logs;
+	struct peer_volumes *volumes; /* NULL: this worker has none */
 	struct jsl_catalog_observer log_observer;
 	uint64_t memory_bytes;
 	uint64_t least_bytes; /* that an instance counts for while it is awake */
@@ -316,5 +330,14 @@ void host__forget(struct host *h, uint64_t number);
 /** The reply to COUNTS (given), or NULL. */
 struct jsl_blob *host__counts(struct host *h, struct jsl_bytes query);
 void host__free_versions(struct host *h);
+
+/* volumes.c */
+extern const struct peer_volumes_callbacks host__volume_callbacks;
+/** The on_needs_volume of an instance. */
+void host__claim_volume(void *instance);
+/** The candidate @i has moved to its committed version. */
+void host__adopt_volume(struct host_instance *i);
+/** V4. True if the nested call @m may come from the start that it would wait for. */
+bool host__delays_own_start(const struct host *h, const struct jsl_message_call *m);
 
 #endif

@@ -9,6 +9,7 @@
 #include <jsl/err.h>
 
 #include "app/peer/host/host_int.h"
+#include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/util.h"
 
@@ -38,7 +39,13 @@ static const char *const stop_texts[JSL_POOL_STOP_END] = {
 	[JSL_POOL_STOP_SLEEPERS] =
 		("too many instances were sleeping for its API key's --sleeping, "
 		 "functions.max-sleeping or the worker's limit of open files"),
+	[JSL_POOL_STOP_VOLUME] = "its volume is needed",
 };
+
+static const char *stop_text(const struct host_instance *i, enum jsl_pool_stop stop)
+{
+	return i->volume.why[0] != '\0' ? i->volume.why : stop_texts[stop];
+}
 
 /* ---- candidates (W14) ---- */
 
@@ -159,20 +166,16 @@ static bool is_eviction(enum jsl_pool_stop stop)
 	       stop == JSL_POOL_STOP_NO_DISK || stop == JSL_POOL_STOP_SLEEPERS;
 }
 
-static void end(struct host_instance *i, uint64_t now_us, const struct jsl_result *why)
+static void log_end(struct host_instance *i, const struct jsl_result *why)
 {
 	Functions__Count *count = jsl_record_count(i->version->record);
 	struct host *h = i->host;
 
-	if (why->status != JSL_STATUS_OK)
-		remember_failure(i->version, why);
-	if (why->status != JSL_STATUS_OK && is_candidate(i))
-		host__candidate_failed(i, why);
 	if (why->status == JSL_STATUS_OK) {
 		h->ends[i->stop]++;
 		count->evictions += is_eviction(i->stop);
 		host__log_event(i, FUNCTIONS__STREAM__END, NULL,
-				"the instance has ended: ", stop_texts[i->stop], NULL);
+				"the instance has ended: ", stop_text(i, i->stop), NULL);
 	} else if (i->sleep.waking_since_us != 0) {
 		h->ends[HOST_END_WAKE_FAILED]++;
 		host__log_event(i, FUNCTIONS__STREAM__END, NULL,
@@ -188,14 +191,37 @@ static void end(struct host_instance *i, uint64_t now_us, const struct jsl_resul
 				"the instance did not start: ", why->message,
 				why->detail);
 	}
-	if (!is_fault_of_worker(why->status))
+	if (i->ready && i->jvm != NULL && jsl_instance_has_synced(i->jvm))
+		host__log_event(
+			i, FUNCTIONS__STREAM__NOTE, NULL,
+			"the instance had synced files, as a database does, and they "
+			"are lost; ",
+			"to keep a directory, deploy with --volume PATH", NULL);
+}
+
+/* No other worker has the volume, so calls fail at once if it is refused (V2). */
+static void end(struct host_instance *i, uint64_t now_us, const struct jsl_result *why)
+{
+	bool is_unable = is_fault_of_worker(why->status);
+
+	if (why->status != JSL_STATUS_OK) {
+		remember_failure(i->version, why);
+		i->version->lacks_volume = i->volume.is_refused;
+	}
+	if (why->status != JSL_STATUS_OK && is_candidate(i))
+		host__candidate_failed(i, why);
+	log_end(i, why);
+	if (!is_unable)
 		host__note_end(i, now_us, why->status);
-	jsl_pool_ended(h->pool, now_us, i->pooled, is_fault_of_worker(why->status));
+	jsl_pool_ended(i->host->pool, now_us, i->pooled,
+		       is_unable && (is_candidate(i) || !i->volume.is_refused));
 }
 
 static void free_instance(struct host_instance *i)
 {
 	jsl_list_remove(&i->link);
+	peer_claim_drop(&i->volume.claim);
+	jsl_spec_free(i->volume.spec);
 	jsl_instance_free(i->jvm);
 	host__log_deinit(i);
 	transcript_clear(&i->transcript);
@@ -206,9 +232,11 @@ static void on_end(void *arg, const struct jsl_result *why)
 {
 	struct host_instance *i = arg;
 	struct host *h = i->host;
+	struct jsl_result refusal = {.status = JSL_STATUS_INTERNAL,
+				     .message = i->volume.why};
 	uint64_t now_us = jsl_now_us();
 
-	end(i, now_us, why);
+	end(i, now_us, i->volume.is_refused ? &refusal : why);
 	free_instance(i);
 	host__act(h, now_us);
 	host__schedule(h, h->diagnose_us);
@@ -238,6 +266,9 @@ static void explain_cut(const struct host *h, const struct jsl_pool_action *a, c
 		snprintf(text, size,
 			 "%s, and functions.stream-drain-ms (%" PRIu64 ") has passed",
 			 stop_texts[a->stop], conf->functions.stream_drain_ms);
+	else if (a->cut == JSL_POOL_CUT_VOLUME)
+		snprintf(text, size, "%.*s", (int)size - 1,
+			 stop_text(jsl_pool_arg(a->instance), a->stop));
 	else if (jsl_catalog_get(h->catalog, a->number) == NULL)
 		snprintf(text, size, "%s", stop_texts[JSL_POOL_STOP_DELETED]);
 	else
@@ -309,6 +340,8 @@ static void on_ready(void *arg)
 	char text[32];
 
 	i->ready = true;
+	jsl_spec_free(jsl_steal(&i->volume.spec));
+	peer_claim_ready(&i->volume.claim);
 	snprintf(text, sizeof(text), "%" PRIu64 " ms", (now_us - i->started_us) / 1000);
 	host__log_event(i, FUNCTIONS__STREAM__START, NULL, "the instance has started in ",
 			text, NULL);
@@ -317,6 +350,23 @@ static void on_ready(void *arg)
 	jsl_pool_ready(i->host->pool, now_us, i->pooled);
 	measure(i, now_us);
 	host__act(i->host, now_us);
+}
+
+static void set_callbacks(struct jsl_instance_opts *opts, struct host_instance *i)
+{
+	opts->arg = i;
+	opts->on_ready = on_ready;
+	opts->on_detach = host__detached;
+	opts->on_head = host__head;
+	opts->on_answer = host__answered;
+	opts->on_draining = on_draining;
+	opts->on_log = on_log;
+	opts->on_health = on_health;
+	opts->on_degraded = on_degraded;
+	opts->on_asleep = on_asleep;
+	opts->on_awake = on_awake;
+	opts->on_end = on_end;
+	opts->on_needs_volume = host__claim_volume;
 }
 
 static int launch(struct host_instance *i)
@@ -338,19 +388,11 @@ static int launch(struct host_instance *i)
 	opts.share = v->settings.owner_share;
 	opts.hibernate = v->settings.hibernate;
 	opts.is_candidate = jsl_pool_is_candidate(v->settings.number);
-	opts.arg = i;
-	opts.on_ready = on_ready;
-	opts.on_detach = host__detached;
-	opts.on_head = host__head;
-	opts.on_answer = host__answered;
-	opts.on_draining = on_draining;
-	opts.on_log = on_log;
-	opts.on_health = on_health;
-	opts.on_degraded = on_degraded;
-	opts.on_asleep = on_asleep;
-	opts.on_awake = on_awake;
-	opts.on_end = on_end;
+	opts.volume_path = v->settings.volume != 0 ? v->volume_path : NULL;
+	set_callbacks(&opts, i);
 	r = jsl_instance_new(&i->jvm, i->host->runner, &opts);
+	if (opts.volume_path != NULL)
+		i->volume.spec = jsl_steal(&spec);
 	jsl_spec_free(spec);
 	return r;
 }

@@ -35,6 +35,7 @@ static void put_counters(const struct host *h, struct evbuffer *out)
 		[JSL_POOL_STOP_EXPIRED] = "sleep_expired",
 		[JSL_POOL_STOP_NO_DISK] = "image_evicted",
 		[JSL_POOL_STOP_SLEEPERS] = "sleeping_limit",
+		[JSL_POOL_STOP_VOLUME] = "volume",
 		[HOST_END_START_FAILED] = "start_failed",
 		[HOST_END_WAKE_FAILED] = "wake_failed",
 	};
@@ -140,4 +141,6 @@ void host_metrics(const struct host *h, struct evbuffer *out)
 	put_logs(h, out);
 	put_counters(h, out);
 	put_abandoned(h, out);
+	if (h->volumes != NULL)
+		peer_volumes_metrics(h->volumes, out);
 }

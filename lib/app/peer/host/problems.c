@@ -116,7 +116,11 @@ static void examine(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 {
 	const struct host_version *v = host__version(h, e->number);
 	struct diagnosis_facts facts = {.endpoint = e, .lacks_worker = lacks_worker};
+	struct peer_volume_problem problem;
 
+	if (e->volume != NULL && e->volume->worker == h->owner->self->id &&
+	    peer_volumes_problem(h->volumes, e->volume, &problem))
+		facts.volume = &problem;
 	if (v != NULL) {
 		facts.pool = jsl_pool_version_info(h->pool, e->number);
 		facts.status = v->status;

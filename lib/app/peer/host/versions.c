@@ -6,6 +6,7 @@
  */
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "app/functions/model/placement.h"
@@ -47,6 +48,8 @@ static uint32_t own_part(const struct host *h, const struct view *view,
 {
 	size_t n = 0;
 
+	if (s->volume != 0)
+		return s->current ? total : 0;
 	for (size_t i = 0; i < view->n; i++) {
 		/* A draining worker keeps its own instances until it has successors
 		 * (W16). */
@@ -83,6 +86,8 @@ settings_of(const struct host *h, const struct view *view, const Store__Endpoint
 	s.limits = jsl_limits_for_runner(&limits);
 	s.stack_mb = limits.stack_mb;
 	s.memory_bytes = first_reservation(h, limits.memory_mb);
+	if (s.volume != 0) /* V2 */
+		s.current = e->newest && s.worker == h->owner->self->id;
 	s.min_here = own_part(h, view, &s, s.min_instances);
 	s.max_here = own_part(h, view, &s, s.max_instances);
 	s.jdk = NULL; /* the settings outlive @e, and the code names its JDK */
@@ -102,6 +107,16 @@ static int find_settings(const struct host *h, const Store__Endpoint *e,
 }
 
 /* ---- the host's copies ---- */
+
+static void keep_settings(struct host_version *v, const Store__Endpoint *e,
+			  const struct jsl_version_settings *settings)
+{
+	v->settings = *settings;
+	if (e->volume == NULL)
+		return;
+	snprintf(v->volume_path, sizeof(v->volume_path), "%s", e->volume->path);
+	v->volume_mb = e->volume->size_mb;
+}
 
 /* Finds or adds a version that the pool has. Returns NULL without memory. */
 static struct host_version *keep_version(struct host *h, const Store__Endpoint *e,
@@ -124,7 +139,7 @@ static struct host_version *keep_version(struct host *h, const Store__Endpoint *
 	jsl_record_close(h->records, v->record);
 	v->record = record;
 	v->has_log_key = host__log_key(h, e->name, e->owner, e->identity, &v->log_key);
-	v->settings = *settings;
+	keep_settings(v, e, settings);
 	return v;
 }
 
@@ -264,10 +279,14 @@ static bool is_handler(const Store__Endpoint *e)
 	return e != NULL && e->kind == STORE__ENDPOINT__KIND__HANDLER;
 }
 
+/* V4: the newest version takes over the calls that wait for an older one. */
 static bool concerns_pool(const struct host *h, const Store__Endpoint *e)
 {
-	return is_handler(e) &&
-	       (e->min_instances > 0 || jsl_pool_has(h->pool, e->number));
+	if (!is_handler(e))
+		return false;
+	if (e->newest && e->volume != NULL && e->volume->worker == h->owner->self->id)
+		return true;
+	return e->min_instances > 0 || jsl_pool_has(h->pool, e->number);
 }
 
 static int describe(struct host *h, uint64_t now_us, const struct view *view,
@@ -277,13 +296,12 @@ static int describe(struct host *h, uint64_t now_us, const struct view *view,
 	struct host_version *v = host__version(h, e->number);
 
 	if (v != NULL)
-		v->settings = settings;
+		keep_settings(v, e, &settings);
 	return jsl_pool_describe(h->pool, now_us, &settings);
 }
 
-void host__introduce(struct host *h, uint64_t now_us, uint64_t number)
+static void introduce(struct host *h, uint64_t now_us, const Store__Endpoint *e)
 {
-	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
 	struct view view;
 
 	if (!is_handler(e))
@@ -291,6 +309,15 @@ void host__introduce(struct host *h, uint64_t now_us, uint64_t number)
 	if (view_init(&view, h) < 0 || describe(h, now_us, &view, e) < 0)
 		h->survey_us = jsl_min(h->survey_us, now_us + RETRY_US);
 	view_deinit(&view);
+}
+
+void host__introduce(struct host *h, uint64_t now_us, uint64_t number)
+{
+	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
+
+	introduce(h, now_us, e);
+	if (e != NULL && e->volume != NULL && !e->newest)
+		introduce(h, now_us, jsl_catalog_find(h->catalog, e->name, 0));
 }
 
 void host__survey(struct host *h, uint64_t now_us)

@@ -38,7 +38,7 @@
 #define JSL_FEATURE_SAMPLES UINT64_C(4096)
 /* The worker knows health_port and plain_env of jsl_spec, and packs of jars. */
 #define JSL_FEATURE_PRODUCTS UINT64_C(8192)
-/* The worker has a directory for volumes, and mounts them (V1). */
+/* The worker knows volumes. It takes them only after a DiskReport (V1). */
 #define JSL_FEATURE_VOLUMES UINT64_C(16384)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)

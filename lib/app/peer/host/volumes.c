@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The instances that need a volume (V2, V4). Each claims it when its code is ready. This
+ * passes the decisions about the claim on to the pool and the runner.
+ */
+
+#include <stdio.h>
+#include <string.h>
+
+#include "app/peer/host/host_int.h"
+#include "base/cleanup.h"
+#include "base/clock.h"
+
+#define instance_of(c) jsl_container_of(c, struct host_instance, volume.claim)
+
+/* ---- decisions ---- */
+
+static void on_grant(struct peer_claim *c)
+{
+	struct host_instance *i = instance_of(c);
+
+	i->volume.is_mounted = true;
+	i->started_us = jsl_now_us();
+	jsl_pool_mounted(i->host->pool, i->started_us, i->pooled,
+			 i->volume.spec->health_path != NULL);
+	host__note_activity(i->host, i->started_us);
+}
+
+static void on_admit(struct peer_claim *c)
+{
+	struct host_instance *i = instance_of(c);
+
+	i->volume.is_admitted = true;
+	jsl_pool_admit(i->host->pool, i->pooled);
+}
+
+/* Clients reconnect to an event stream or a WebSocket, so these do not delay the stop. */
+static void on_evict(struct peer_claim *c, const char *why)
+{
+	struct host_instance *i = instance_of(c);
+
+	snprintf(i->volume.why, sizeof(i->volume.why), "%s", why);
+	i->stop = JSL_POOL_STOP_VOLUME;
+	jsl_pool_yield_volume(i->host->pool, jsl_now_us(), i->pooled);
+	if (jsl_pool_instance_info(i->pooled).streams == 0)
+		return;
+	host__shed(i, 0, why);
+	host__stop_with_websockets(i);
+}
+
+static void on_refuse(struct peer_claim *c, const char *why)
+{
+	struct host_instance *i = instance_of(c);
+
+	if (i->ready && i->volume.is_admitted) {
+		on_evict(c, why);
+		return;
+	}
+	snprintf(i->volume.why, sizeof(i->volume.why), "%s", why);
+	i->volume.is_refused = true;
+	jsl_instance_kill(i->jvm);
+}
+
+static void on_wait(struct peer_claim *c, const char *text)
+{
+	transcript_add(&instance_of(c)->transcript, JSL_INSTANCE_NOTE,
+		       (struct jsl_bytes){text, strlen(text)});
+}
+
+static void on_note(void *arg, uint64_t number, const char *text)
+{
+	host__log_version(arg, number, NULL, text);
+}
+
+static void on_reopen(void *arg, uint64_t number)
+{
+	const struct host *h = arg;
+
+	jsl_pool_retry(h->pool, number);
+}
+
+static void on_change(void *arg)
+{
+	struct host *h = arg;
+
+	host__act(h, jsl_now_us());
+	host__schedule(h, h->diagnose_us);
+}
+
+const struct peer_volumes_callbacks host__volume_callbacks = {
+	.on_grant = on_grant,
+	.on_admit = on_admit,
+	.on_evict = on_evict,
+	.on_refuse = on_refuse,
+	.on_wait = on_wait,
+	.on_note = on_note,
+	.on_reopen = on_reopen,
+	.on_change = on_change,
+};
+
+/* ---- events ---- */
+
+static struct jsl_arbiter_revision revision_of(const struct host_instance *i)
+{
+	return (struct jsl_arbiter_revision){
+		.number = i->version->settings.number,
+		.revision = jsl_pool_instance_info(i->pooled).revision};
+}
+
+void host__claim_volume(void *instance)
+{
+	struct host_instance *i = instance;
+	const struct jsl_version_settings *s = &i->version->settings;
+	struct peer_claim *c = &i->volume.claim;
+
+	c->core.is_candidate = jsl_pool_is_candidate(s->number);
+	c->core.revision = revision_of(i);
+	c->jvm = i->jvm;
+	c->size_mb = i->version->volume_mb;
+	jsl_pool_await_volume(i->host->pool, i->pooled);
+	if (!peer_volumes_claim(i->host->volumes, s->volume, c))
+		on_refuse(c, "the directory of the volume is missing on its worker");
+	host__act(i->host, jsl_now_us());
+}
+
+void host__adopt_volume(struct host_instance *i)
+{
+	peer_claim_adopt(&i->volume.claim, revision_of(i));
+}
+
+/* ---- calls that would wait for themselves ---- */
+
+/* The function that has made @call, or NULL. */
+static const char *caller_of(const struct jsl_call *call)
+{
+	const char *name = call->headers.data, *end = name + call->headers.len;
+
+	while (name < end) {
+		const char *value = name + strlen(name) + 1;
+
+		if (strcmp(name, "JSL-Caller") == 0)
+			return value;
+		name = value + strlen(value) + 1;
+	}
+	return NULL;
+}
+
+static bool may_call(const struct jsl_spec *spec, const char *function)
+{
+	for (size_t i = 0; i < spec->n_services; i++) {
+		const struct jsl_bytes *bytes = &spec->services[i].ticket;
+		jsl_autorelease Store__ServiceTicket *ticket = jsl_store_unpack(
+			&store__service_ticket__descriptor,
+			(ProtobufCBinaryData){bytes->len, (uint8_t *)bytes->data});
+		size_t len = ticket != NULL ? strcspn(ticket->target, "@") : 0;
+
+		if (len > 0 && len == strlen(function) &&
+		    strncmp(ticket->target, function, len) == 0)
+			return true;
+	}
+	return false;
+}
+
+bool host__delays_own_start(const struct host *h, const struct jsl_message_call *m)
+{
+	const Store__Endpoint *e = jsl_catalog_get(h->catalog, m->number);
+	const char *caller = e != NULL && e->volume != NULL ? caller_of(&m->call) : NULL;
+
+	if (caller == NULL)
+		return false;
+	jsl_list_foreach (it, &h->instances) {
+		const struct host_instance *i = host_instance_of(it);
+
+		if (i->volume.is_mounted && !i->ready &&
+		    i->version->settings.volume == e->volume->id)
+			return may_call(i->volume.spec, caller);
+	}
+	return false;
+}

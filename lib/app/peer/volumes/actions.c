@@ -1,0 +1,184 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* Carries out the actions of a volume's arbiter on instances, locks and the state. */
+
+#include "config.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#include <jsl/err.h>
+
+#include "app/peer/volumes/volumes_int.h"
+#include "base/cleanup.h"
+#include "base/clock.h"
+#include "base/util.h"
+
+#define LOCK_POLL_US   UINT64_C(20000)
+#define FIRST_PAUSE_US UINT64_C(5000000) /* V3 */
+
+/* ---- instances ---- */
+
+static int mount(const struct peer_volume *v, struct peer_claim *c, uint32_t dir)
+{
+	struct jsl_instance_volume volume = JSL_INSTANCE_VOLUME_INIT;
+	jsl_autoclose int lock_fd = volume_lock(&v->all->disk, v->id, VOLUME_WRITER_LOCK);
+	char path[PATH_MAX];
+
+	if (lock_fd < 0)
+		return lock_fd;
+	volume.dir = volume_dir(&v->all->disk, v->id, dir, path);
+	volume.reserve_bytes = v->all->reserve_bytes;
+	volume.lock_fd = lock_fd;
+	return jsl_instance_mount(c->jvm, &volume);
+}
+
+static void grant(struct peer_volume *v, struct peer_claim *c, uint32_t dir)
+{
+	char why[PEER_VOLUME_TEXT_MAX];
+	int r = volume_check_dirs(&v->all->disk, v->id);
+
+	if (r == -ENOENT)
+		v->damage = r;
+	if (r == 0)
+		r = mount(v, c, dir);
+	v->measured_cpu_us = 0;
+	if (r == 0)
+		v->all->callbacks->on_grant(c);
+	if (r == 0 || r == -ESHUTDOWN)
+		return;
+	snprintf(why, sizeof(why), "the volume cannot be mounted: %s", jsl_strerror(r));
+	v->all->callbacks->on_refuse(c, why);
+}
+
+static void refuse(const struct peer_volume *v, struct peer_claim *c)
+{
+	char why[PEER_VOLUME_TEXT_MAX];
+
+	snprintf(why, sizeof(why),
+		 "a release needs a copy of the volume, which has failed: %s",
+		 v->task.message);
+	v->all->callbacks->on_refuse(c, v->obstacle[0] != '\0' ? v->obstacle : why);
+}
+
+static void evict(const struct peer_volume *v, const struct jsl_arbiter_action *a)
+{
+	struct peer_claim *c = volume_claim_of(a->claim);
+
+	if (a->operation == JSL_ARBITER_NOTHING)
+		v->all->callbacks->on_refuse(c, v->obstacle);
+	else if (a->operation == JSL_ARBITER_IMPORT)
+		v->all->callbacks->on_evict(c,
+					    "an import replaces the data of its volume");
+	else
+		v->all->callbacks->on_evict(c, "a release needs its volume");
+}
+
+/* ---- pauses (V3) ---- */
+
+static void on_paused(void *arg)
+{
+	struct peer_volume *v = arg;
+
+	jsl_arbiter_paused(&v->arbiter);
+	volumes__wake(v->all);
+}
+
+/* An instance that has ended needs no pause, and its claim is dropped soon. */
+static void pause_holder(struct peer_volume *v, struct peer_claim *c, uint64_t now_us)
+{
+	v->transfer.pause_us = jsl_max(v->transfer.pause_us, FIRST_PAUSE_US);
+	v->pause_end_us = now_us + v->transfer.pause_us;
+	(void)jsl_instance_pause(c->jvm, on_paused, v);
+}
+
+static void abandon_pause(struct peer_volume *v)
+{
+	volume__note(v,
+		     "a copy of the volume needed more than a pause of %" PRIu64
+		     " s; the next attempt may pause the instance for twice as long",
+		     v->transfer.pause_us / 1000000);
+	v->transfer.pause_us *= 2;
+	v->pause_end_us = UINT64_MAX;
+	jsl_arbiter_abandon_pause(&v->arbiter);
+}
+
+/* ---- the disk ---- */
+
+/* Without its directory, a volume has no lock to wait for. */
+static bool is_free(const struct peer_volume *v, const char *lock)
+{
+	jsl_autoclose int fd = volume_lock(&v->all->disk, v->id, lock);
+
+	return fd >= 0 || fd == -ENOENT;
+}
+
+/* Only the tasks of an earlier worker can outlive their order. */
+static void poll_locks(struct peer_volume *v)
+{
+	v->has_outlived_tasks = v->has_outlived_tasks || is_free(v, VOLUME_TASK_LOCK);
+	if (!v->has_outlived_tasks || !is_free(v, VOLUME_WRITER_LOCK))
+		return;
+	v->awaits_lock = false;
+	jsl_arbiter_unlocked(&v->arbiter);
+}
+
+static void save(struct peer_volume *v, const struct jsl_arbiter_action *a)
+{
+	v->state = a->state;
+	v->writer.is_dirty = v->writer.is_awaited = true;
+	if (a->change == JSL_ARBITER_SWITCHED)
+		v->replaced_ms = jsl_wall_us() / 1000;
+	if (a->change != JSL_ARBITER_UNDONE)
+		return;
+	v->discarded_ms = jsl_wall_us() / 1000;
+	volume__note(v,
+		     "a release has not finished, so the volume has its data from before "
+		     "that release again");
+}
+
+/* ---- all actions ---- */
+
+static void carry_out(struct peer_volume *v, uint64_t now_us,
+		      const struct jsl_arbiter_action *a)
+{
+	switch (a->kind) {
+	case JSL_ARBITER_GRANT: grant(v, volume_claim_of(a->claim), a->dir); break;
+	case JSL_ARBITER_ADMIT:
+		v->all->callbacks->on_admit(volume_claim_of(a->claim));
+		break;
+	case JSL_ARBITER_REFUSE: refuse(v, volume_claim_of(a->claim)); break;
+	case JSL_ARBITER_EVICT: evict(v, a); break;
+	case JSL_ARBITER_PAUSE: pause_holder(v, volume_claim_of(a->claim), now_us); break;
+	case JSL_ARBITER_UNPAUSE:
+		v->pause_end_us = UINT64_MAX;
+		jsl_instance_unpause(volume_claim_of(a->claim)->jvm);
+		break;
+	case JSL_ARBITER_AWAIT_LOCK:
+		v->awaits_lock = true;
+		poll_locks(v);
+		break;
+	case JSL_ARBITER_SAVE: save(v, a); break;
+	case JSL_ARBITER_MIRROR:
+	case JSL_ARBITER_READ:
+	case JSL_ARBITER_FILL:
+	case JSL_ARBITER_CLEAR: volume__start_task(v, a); break;
+	case JSL_ARBITER_CONTINUE: jsl_volume_task_continue(v->task.running); break;
+	case JSL_ARBITER_CANCEL: jsl_volume_task_cancel(v->task.running); break;
+	case JSL_ARBITER_FINISH: volume__finish_transfer(v, a); break;
+	case JSL_ARBITER_DESTROY: v->is_doomed = true; break;
+	}
+}
+
+uint64_t volume__act(struct peer_volume *v, uint64_t now_us)
+{
+	struct jsl_arbiter_action a;
+
+	if (v->awaits_lock)
+		poll_locks(v);
+	if (v->pause_end_us <= now_us)
+		abandon_pause(v);
+	while (jsl_arbiter_next(&v->arbiter, &a))
+		carry_out(v, now_us, &a);
+	return v->awaits_lock ? now_us + LOCK_POLL_US : v->pause_end_us;
+}

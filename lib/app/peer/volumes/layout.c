@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The files of a worker's volumes; see layout.h. */
+
+#include "config.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include <event2/util.h>
+
+#include <jsl/volume.h>
+
+#include "app/peer/volumes/layout.h"
+#include "app/store/model/codec.h"
+#include "base/big_endian.h"
+#include "base/cleanup.h"
+#include "base/siphash.h"
+#include "base/util.h"
+
+#define ID_FORMAT      "%016" PRIx64
+#define ID_DIGITS      16
+#define DISK_ID	       "disk-id"
+#define STATE	       "state"
+#define PART	       "part" /* a file until it is renamed */
+#define NEW	       ".new" /* ends the name of a volume until it is complete */
+#define CHECKSUM_BYTES sizeof(uint64_t)
+#define STATE_MAX      4096 /* bytes */
+#define NAMES_MAX      64   /* bytes that a path has beyond the disk's directory */
+
+/* The key of the checksum names the format. */
+static const uint8_t format_key[16] = "jsl volume 1";
+
+static const char *const dir_names[VOLUME_DIRS] = {"0", "1", "2", "3", "index"};
+
+/* ---- files and directories ---- */
+
+static const char *path_of(const struct volume_disk *disk, uint64_t id,
+			   const char *suffix, const char *name, char ret_path[PATH_MAX])
+{
+	snprintf(ret_path, PATH_MAX, "%s/" ID_FORMAT "%s/%s", disk->dir, id, suffix,
+		 name);
+	return ret_path;
+}
+
+static int open_dir(const char *path)
+{
+	int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	return fd < 0 ? -errno : fd;
+}
+
+static int sync_dir(const char *path)
+{
+	jsl_autoclose int fd = open_dir(path);
+
+	if (fd < 0)
+		return fd;
+	return fsync(fd) < 0 ? -errno : 0;
+}
+
+/* The sandboxes of root run as another user, who has to pass through. */
+static int make_dir(const char *path)
+{
+	mode_t mode = geteuid() == 0 ? 0711 : 0700;
+
+	if (mkdir(path, mode) < 0)
+		return errno == EEXIST ? 0 : -errno;
+	return chmod(path, mode) < 0 ? -errno : 0;
+}
+
+static int replace_file(const char *dir, const char *name, const void *bytes, size_t len)
+{
+	jsl_autoclose int dir_fd = open_dir(dir);
+	jsl_autoclose int fd = -1;
+	ssize_t n;
+
+	if (dir_fd < 0)
+		return dir_fd;
+	fd = openat(dir_fd, PART, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+	if (fd < 0 || (n = write(fd, bytes, len)) < 0)
+		return -errno;
+	if ((size_t)n < len)
+		return -ENOSPC;
+	if (fsync(fd) < 0 || renameat(dir_fd, PART, dir_fd, name) < 0 ||
+	    fsync(dir_fd) < 0)
+		return -errno;
+	return 0;
+}
+
+/* Returns the length, or -errno. */
+static ssize_t read_file(int dir_fd, const char *path, void *bytes, size_t size)
+{
+	jsl_autoclose int fd = openat(dir_fd, path, O_RDONLY | O_CLOEXEC);
+	ssize_t n = fd < 0 ? -1 : read(fd, bytes, size);
+
+	return n < 0 ? -errno : n;
+}
+
+static int lock_file(int dir_fd, const char *path)
+{
+	jsl_autoclose int fd = openat(dir_fd, path, O_RDONLY | O_CREAT | O_CLOEXEC, 0600);
+
+	if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0)
+		return -errno;
+	return jsl_steal_fd(&fd);
+}
+
+/* Returns 0 unless @text is an id that is followed by @end. */
+static uint64_t parse_id(const char *text, const char *end)
+{
+	if (strspn(text, "0123456789abcdef") != ID_DIGITS ||
+	    strcmp(text + ID_DIGITS, end) != 0)
+		return 0;
+	return strtoull(text, NULL, 16);
+}
+
+/* ---- the disk ---- */
+
+static int create_disk_id(struct volume_disk *disk)
+{
+	char text[PATH_MAX];
+	int r;
+
+	while (disk->id == 0)
+		evutil_secure_rng_get_bytes(&disk->id, sizeof(disk->id));
+	snprintf(text, sizeof(text), ID_FORMAT "\n", disk->id);
+	r = replace_file(disk->dir, DISK_ID, text, strlen(text));
+	snprintf(text, sizeof(text), "%s/..", disk->dir);
+	/* The parent of a mount point may be unreadable, and then needs no sync. */
+	if (r == 0)
+		(void)sync_dir(text);
+	return r;
+}
+
+static int claim_disk(struct volume_disk *disk)
+{
+	jsl_autoclose int dir_fd = open_dir(disk->dir);
+	char text[2 * ID_DIGITS] = "";
+	ssize_t n;
+
+	if (dir_fd < 0)
+		return dir_fd;
+	disk->lock_fd = lock_file(dir_fd, "lock");
+	if (disk->lock_fd < 0)
+		return disk->lock_fd == -EWOULDBLOCK ? -EBUSY : disk->lock_fd;
+	n = read_file(dir_fd, DISK_ID, text, sizeof(text) - 1);
+	if (n < 0)
+		return n == -ENOENT ? create_disk_id(disk) : (int)n;
+	disk->id = parse_id(text, "\n");
+	return disk->id != 0 ? 0 : -EBADMSG;
+}
+
+int volume_disk_open(struct volume_disk *ret_disk, const char *dir)
+{
+	struct volume_disk disk = {.lock_fd = -1};
+	int r = make_dir(dir);
+
+	if (r < 0)
+		return r;
+	disk.dir = realpath(dir, NULL);
+	if (disk.dir == NULL)
+		return -errno;
+	r = strlen(disk.dir) < PATH_MAX - NAMES_MAX ? claim_disk(&disk) : -ENAMETOOLONG;
+	if (r < 0)
+		volume_disk_close(&disk);
+	else
+		*ret_disk = disk;
+	return r;
+}
+
+void volume_disk_close(struct volume_disk *disk)
+{
+	if (disk->dir != NULL && disk->lock_fd >= 0)
+		(void)close(disk->lock_fd);
+	free(jsl_steal(&disk->dir));
+}
+
+int volume_disk_list(const struct volume_disk *disk, int (*found)(void *arg, uint64_t id),
+		     void *arg)
+{
+	DIR *dir = opendir(disk->dir);
+	const struct dirent *entry;
+	int r = 0;
+
+	if (dir == NULL)
+		return -errno;
+	while (r == 0 && (entry = readdir(dir)) != NULL) {
+		uint64_t id = parse_id(entry->d_name, "");
+
+		if (id != 0)
+			r = found(arg, id);
+	}
+	(void)closedir(dir);
+	return r;
+}
+
+/* ---- a volume ---- */
+
+const char *volume_dir(const struct volume_disk *disk, uint64_t id, uint32_t dir,
+		       char ret_path[PATH_MAX])
+{
+	return path_of(disk, id, "", dir_names[dir], ret_path);
+}
+
+int volume_check_dirs(const struct volume_disk *disk, uint64_t id)
+{
+	char path[PATH_MAX];
+
+	for (uint32_t dir = 0; dir < VOLUME_DIRS; dir++)
+		if (access(volume_dir(disk, id, dir, path), F_OK) < 0)
+			return -errno;
+	return 0;
+}
+
+int volume_lock(const struct volume_disk *disk, uint64_t id, const char *name)
+{
+	char path[PATH_MAX];
+
+	return lock_file(AT_FDCWD, path_of(disk, id, "", name, path));
+}
+
+struct jsl_blob *volume_file_encode(const Volume__File *file)
+{
+	size_t len = volume__file__get_packed_size(file);
+	struct jsl_blob *blob = jsl_blob_new(NULL, len + CHECKSUM_BYTES);
+	uint8_t *bytes;
+
+	if (blob == NULL)
+		return NULL;
+	bytes = jsl_blob_fill(blob);
+	(void)volume__file__pack(file, bytes);
+	jsl_put_be64(bytes + len, jsl_siphash(format_key, bytes, len));
+	return blob;
+}
+
+static bool has_valid_roles(const Volume__File *file)
+{
+	unsigned seen = 0;
+
+	for (size_t i = 0; i < file->n_dirs; i++)
+		seen |= 1u << jsl_min(file->dirs[i], JSL_ARBITER_ROLES);
+	return file->n_dirs == JSL_ARBITER_ROLES && seen == (1u << JSL_ARBITER_ROLES) - 1;
+}
+
+int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_file)
+{
+	jsl_autorelease Volume__File *file = NULL;
+	uint8_t bytes[STATE_MAX];
+	char path[PATH_MAX];
+	ssize_t n =
+		read_file(AT_FDCWD, path_of(disk, id, "", STATE, path), bytes, STATE_MAX);
+	size_t len;
+
+	if (n < (ssize_t)CHECKSUM_BYTES)
+		return n < 0 ? (int)n : -EBADMSG;
+	len = (size_t)n - CHECKSUM_BYTES;
+	if (jsl_get_be64(bytes + len) == jsl_siphash(format_key, bytes, len))
+		file = jsl_store_unpack(&volume__file__descriptor,
+					(ProtobufCBinaryData){len, bytes});
+	if (file == NULL || file->record->id != id || !has_valid_roles(file))
+		return -EBADMSG;
+	*ret_file = jsl_steal(&file);
+	return 0;
+}
+
+static int make_data_dirs(const struct volume_disk *disk, uint64_t id,
+			  const struct jsl_runner *runner)
+{
+	char path[PATH_MAX];
+	int r = 0;
+
+	for (uint32_t dir = 0; r == 0 && dir < VOLUME_DIRS; dir++) {
+		(void)rmdir(path_of(disk, id, NEW, dir_names[dir], path));
+		r = jsl_volume_make_dir(runner, path);
+		if (r == 0)
+			r = sync_dir(path);
+	}
+	return r;
+}
+
+int volume_create(const struct volume_disk *disk, uint64_t id,
+		  const struct jsl_blob *file, const struct jsl_runner *runner)
+{
+	char draft[PATH_MAX], path[PATH_MAX];
+	int r;
+
+	if (access(path_of(disk, id, "", "", path), F_OK) == 0)
+		return sync_dir(disk->dir);
+	r = make_dir(path_of(disk, id, NEW, "", draft));
+	if (r == 0)
+		r = make_data_dirs(disk, id, runner);
+	if (r == 0)
+		r = replace_file(draft, STATE, jsl_blob_data(file), jsl_blob_len(file));
+	if (r < 0)
+		return r;
+	return rename(draft, path) < 0 ? -errno : sync_dir(disk->dir);
+}
+
+int volume_save(const struct volume_disk *disk, uint64_t id, const struct jsl_blob *file)
+{
+	char path[PATH_MAX];
+
+	return replace_file(path_of(disk, id, "", "", path), STATE, jsl_blob_data(file),
+			    jsl_blob_len(file));
+}
+
+int volume_remove(const struct volume_disk *disk, uint64_t id)
+{
+	static const char *const files[] = {VOLUME_WRITER_LOCK, VOLUME_TASK_LOCK, PART,
+					    STATE, ""};
+	char path[PATH_MAX];
+
+	for (uint32_t dir = 0; dir < VOLUME_DIRS; dir++)
+		if (rmdir(volume_dir(disk, id, dir, path)) < 0 && errno != ENOENT)
+			return -errno;
+	for (size_t i = 0; i < JSL_COUNT(files); i++)
+		if (remove(path_of(disk, id, "", files[i], path)) < 0 && errno != ENOENT)
+			return -errno;
+	return sync_dir(disk->dir);
+}

@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_PEER_VOLUMES_LAYOUT_H
+#define JSL_PEER_VOLUMES_LAYOUT_H
+
+/*
+ * The directory of a worker's volumes (V1). Ids have 16 hexadecimal digits.
+ *
+ *	disk-id       the id of the disk
+ *	lock          locked by the worker that uses the directory
+ *	ID/state      the state file; see proto/volume.proto
+ *	ID/0 to ID/3  the data; the state file has their roles
+ *	ID/index      the notes of the last mirror task
+ *	ID/writer     locked by the sandbox of the instance
+ *	ID/task       locked by the sandbox of a task
+ *
+ * Only sandboxes enter the data and the index. These functions block, and may run in any
+ * thread. Unless their comments say otherwise, they return 0 or -errno.
+ */
+
+#include <limits.h>
+
+#include <jsl/runner.h>
+
+#include "app/volumes/arbiter.h"
+#include "volume.pb-c.h"
+
+/* The directories of a volume: those of the arbiter, and then the index. */
+enum { VOLUME_INDEX = JSL_ARBITER_ROLES, VOLUME_DIRS };
+
+#define VOLUME_WRITER_LOCK "writer"
+#define VOLUME_TASK_LOCK   "task"
+
+struct volume_disk {
+	char *dir; /* absolute */
+	uint64_t id;
+	int lock_fd;
+};
+
+/** Creates @dir if it is missing. -EBUSY: another worker has it; -EBADMSG: a bad id. */
+int volume_disk_open(struct volume_disk *ret_disk, const char *dir);
+void volume_disk_close(struct volume_disk *disk);
+/** Calls @found for each volume, and stops at its first error. */
+int volume_disk_list(const struct volume_disk *disk, int (*found)(void *arg, uint64_t id),
+		     void *arg);
+
+/** Returns @ret_path with the path of the directory @dir of the volume @id. */
+const char *volume_dir(const struct volume_disk *disk, uint64_t id, uint32_t dir,
+		       char ret_path[PATH_MAX]);
+/** -ENOENT: one of the volume's directories is missing. */
+int volume_check_dirs(const struct volume_disk *disk, uint64_t id);
+/** Returns a descriptor with the lock @name; -EWOULDBLOCK: it is held; -errno. */
+int volume_lock(const struct volume_disk *disk, uint64_t id, const char *name);
+
+/** Returns the bytes of a state file (given), or NULL without memory. */
+struct jsl_blob *volume_file_encode(const Volume__File *file);
+/** *@ret_file is given, and has valid roles. -EBADMSG: the file is damaged. */
+int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_file);
+
+/* The next two are atomic and durable, and may be repeated after an error. */
+int volume_create(const struct volume_disk *disk, uint64_t id,
+		  const struct jsl_blob *file, const struct jsl_runner *runner);
+int volume_save(const struct volume_disk *disk, uint64_t id, const struct jsl_blob *file);
+/** Removes a volume whose directories are empty or missing. */
+int volume_remove(const struct volume_disk *disk, uint64_t id);
+
+#endif

@@ -1,0 +1,344 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The table of a worker's volumes, and its timer. The table has what the disk has. The
+ * catalog adds a volume only with a record in the state CREATING, and removes one only
+ * with a record in the state DELETING (V1).
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include <event2/event.h>
+
+#include <jsl/err.h>
+
+#include "app/peer/volumes/volumes_int.h"
+#include "base/cleanup.h"
+#include "base/clock.h"
+#include "base/format.h"
+#include "base/log.h"
+#include "base/util.h"
+
+#define REPORT_US		 UINT64_C(30000000) /* for the free space, which anything may change */
+#define OTHER_DISK_RESERVE_BYTES (64 * VOLUME_MB)
+
+void volumes__wake(struct peer_volumes *all)
+{
+	event_active(all->timer, EV_TIMEOUT, 0);
+}
+
+void volume__note(const struct peer_volume *v, const char *fmt, ...)
+{
+	char text[2 * PEER_VOLUME_TEXT_MAX];
+	va_list args;
+
+	va_start(args, fmt);
+	vsnprintf(text, sizeof(text), fmt, args);
+	va_end(args);
+	jsl_log_write(&v->all->owner->log, JSL_LOG_INFO, "node", "volume of %s: %s",
+		      v->record->name, text);
+	v->all->callbacks->on_note(v->all->arg, v->arbiter.view.newest.number, text);
+}
+
+/* ---- the table ---- */
+
+static struct peer_volume *add_volume(struct peer_volumes *all, uint64_t id,
+				      const struct jsl_arbiter_state *state)
+{
+	struct peer_volume *v = malloc(sizeof(*v));
+
+	if (v == NULL || jsl_order_add(&all->by_id, id, v) < 0) {
+		free(v);
+		return NULL;
+	}
+	*v = (struct peer_volume){
+		.all = all, .id = id, .state = *state, .pause_end_us = UINT64_MAX};
+	jsl_arbiter_init(&v->arbiter, state);
+	jsl_list_init(&v->claims);
+	jsl_lane_init(&v->writer.lane);
+	for (uint32_t dir = 0; dir < JSL_ARBITER_ROLES; dir++)
+		v->sizes[dir].is_due = true;
+	return v;
+}
+
+static void free_volume(struct peer_volume *v)
+{
+	jsl_list_foreach_safe (it, &v->claims)
+		peer_claim_drop(jsl_container_of(it, struct peer_claim, link));
+	jsl_order_remove(&v->all->by_id, v->id, v);
+	volume__stop_measuring(v);
+	jsl_volume_task_free(v->task.running);
+	jsl_stream_unref(v->transfer.archive);
+	jsl_blob_unref(v->writer.bytes);
+	jsl_store_release(v->record);
+	free(v);
+}
+
+static struct jsl_arbiter_state state_of(const Volume__File *file)
+{
+	struct jsl_arbiter_state state = JSL_ARBITER_STATE_INIT;
+
+	if (file == NULL)
+		return state;
+	memcpy(state.dirs, file->dirs, sizeof(state.dirs));
+	state.has_undo = file->has_undo;
+	state.history = file->history;
+	state.served.number = file->served_number;
+	state.served.revision = file->served_revision;
+	return state;
+}
+
+static int load_volume(void *arg, uint64_t id)
+{
+	struct peer_volumes *all = arg;
+	jsl_autorelease Volume__File *file = NULL;
+	int r = volume_load(&all->disk, id, &file);
+	struct jsl_arbiter_state state;
+	struct peer_volume *v;
+
+	if (r == 0)
+		r = volume_check_dirs(&all->disk, id);
+	state = state_of(r == 0 ? file : NULL);
+	v = add_volume(all, id, &state);
+	if (v == NULL)
+		return -ENOMEM;
+	v->exists = true;
+	v->damage = r;
+	if (r < 0)
+		jsl_log_write(&all->owner->log, JSL_LOG_WARN, "node",
+			      "the volume in %s/%016" PRIx64 " is damaged: %s",
+			      all->disk.dir, id, jsl_strerror(r));
+	if (file == NULL)
+		return 0;
+	v->record = jsl_steal(&file->record);
+	v->discarded_ms = file->discarded;
+	v->replaced_ms = file->replaced;
+	return 0;
+}
+
+/* Without memory, the next run of the timer tries again. */
+static void create_volume(struct peer_volumes *all, const Store__Volume *record)
+{
+	struct peer_volume *v = add_volume(all, record->id, &JSL_ARBITER_STATE_INIT);
+
+	if (v == NULL)
+		return;
+	v->record = jsl_store_copy(&record->base);
+	v->writer.is_dirty = true;
+	if (v->record == NULL)
+		free_volume(v);
+}
+
+/* ---- the timer ---- */
+
+static const Store__Volume *find_record(const Store__DiskVolumes *records, uint64_t id)
+{
+	for (size_t i = 0; records != NULL && i < records->n_of; i++)
+		if (records->of[i]->id == id)
+			return records->of[i];
+	return NULL;
+}
+
+/* Returns when to call this again. */
+static uint64_t advance(struct peer_volume *v, uint64_t now_us)
+{
+	uint64_t at_us = UINT64_MAX;
+
+	if (v->is_removed) {
+		free_volume(v);
+		return at_us;
+	}
+	volume__review_access(v,
+			      find_record(jsl_catalog_volumes(v->all->catalog), v->id));
+	if (v->exists)
+		at_us = volume__act(v, now_us);
+	if (v->is_doomed)
+		volume__destroy(v, now_us);
+	return jsl_min(at_us, volume__write(v, now_us));
+}
+
+static void on_timer(evutil_socket_t fd, short what, void *arg)
+{
+	struct peer_volumes *all = arg;
+	const Store__DiskVolumes *records = jsl_catalog_volumes(all->catalog);
+	uint64_t now_us = jsl_now_us(), at_us = now_us + REPORT_US, us;
+
+	(void)fd;
+	(void)what;
+	for (size_t i = 0; records != NULL && i < records->n_of; i++)
+		if (records->of[i]->state == STORE__VOLUME__STATE__CREATING &&
+		    jsl_order_get(&all->by_id, records->of[i]->id) == NULL)
+			create_volume(all, records->of[i]);
+	for (size_t i = all->by_id.n; i-- > 0;)
+		at_us = jsl_min(at_us, advance(jsl_order_at(&all->by_id, i), now_us));
+	at_us = jsl_min(at_us, volumes__measure(all, now_us));
+	us = at_us - jsl_min(at_us, now_us);
+	/* event_add() would take back a volumes__wake() of the steps above. */
+	if (!event_pending(all->timer, EV_TIMEOUT, NULL))
+		(void)event_add(all->timer,
+				&(struct timeval){(time_t)(us / 1000000),
+						  (suseconds_t)(us % 1000000)});
+	volumes__report(all);
+	if (all->by_id.n > 0)
+		all->callbacks->on_change(all->arg);
+}
+
+static void on_complete(void *arg)
+{
+	struct peer_volumes *all = arg;
+	struct jsl_node_stats stats;
+
+	jsl_node_stats(all->owner->node, &stats);
+	all->history = stats.history;
+	volumes__wake(all);
+}
+
+/* ---- claims ---- */
+
+bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim *c)
+{
+	struct peer_volume *v = all != NULL ? jsl_order_get(&all->by_id, id) : NULL;
+
+	if (v == NULL || v->is_doomed)
+		return false;
+	c->volume = v;
+	jsl_list_push_back(&v->claims, &c->link);
+	jsl_arbiter_claim(&v->arbiter, &c->core);
+	if (c->core.is_candidate && v->arbiter.operation >= JSL_ARBITER_EXPORT)
+		all->callbacks->on_wait(c, "the release waits for an export or import of "
+					   "the volume");
+	volumes__wake(all);
+	return true;
+}
+
+void peer_claim_ready(struct peer_claim *c)
+{
+	if (c->volume == NULL)
+		return;
+	jsl_arbiter_ready(&c->core);
+	volumes__wake(c->volume->all);
+}
+
+void peer_claim_adopt(struct peer_claim *c, struct jsl_arbiter_revision revision)
+{
+	if (c->volume == NULL)
+		return;
+	jsl_arbiter_adopt(&c->core, revision);
+	volumes__wake(c->volume->all);
+}
+
+void peer_claim_drop(struct peer_claim *c)
+{
+	struct peer_volume *v = jsl_steal(&c->volume);
+
+	if (v == NULL)
+		return;
+	if (v->arbiter.holder == &c->core) {
+		v->sizes[volume_live_dir(v)].is_due = true;
+		v->pause_end_us = UINT64_MAX;
+	}
+	jsl_list_remove(&c->link);
+	jsl_arbiter_drop(&v->arbiter, &c->core);
+	volumes__wake(v->all);
+}
+
+/* ---- the object ---- */
+
+/* V5. The journal needs its reserve only on its own file system. */
+static uint64_t reserve_of(const struct peer_volumes *all, const char *data_dir)
+{
+	struct stat of_data, of_volumes;
+
+	if (stat(data_dir, &of_data) == 0 && stat(all->disk.dir, &of_volumes) == 0 &&
+	    of_data.st_dev != of_volumes.st_dev)
+		return OTHER_DISK_RESERVE_BYTES;
+	return jsl_conf_disk_reserve(all->owner->daemon->conf);
+}
+
+static int open_disk(struct peer_volumes *all, const char *dir, const char *data_dir)
+{
+	int r = volume_disk_open(&all->disk, dir);
+
+	if (r < 0)
+		return r;
+	all->reserve_bytes = reserve_of(all, data_dir);
+	all->timer = evtimer_new(all->owner->daemon->base, on_timer, all);
+	if (all->timer == NULL)
+		return -ENOMEM;
+	return volume_disk_list(&all->disk, load_volume, all);
+}
+
+static void explain_absence(struct daemon_node *owner, const char *dir, int err)
+{
+	if (err == -EBUSY)
+		jsl_log_write(&owner->log, JSL_LOG_INFO, "node",
+			      "this peer has no volumes, because another peer uses %s",
+			      dir);
+	else
+		jsl_log_write(&owner->log, JSL_LOG_WARN, "node",
+			      "this peer has no volumes, because it cannot use %s: %s; "
+			      "repair that directory, or set volumes { dir }",
+			      dir,
+			      err == -EBADMSG ? "its file disk-id is damaged"
+					      : jsl_strerror(err));
+}
+
+struct peer_volumes *peer_volumes_new(struct daemon_node *owner, const char *data_dir)
+{
+	const char *configured = owner->daemon->conf->volumes.dir;
+	jsl_autofree char *dir = NULL;
+	struct peer_volumes *all;
+	int r = -ENOMEM;
+
+	if (!owner->daemon->conf->volumes.enabled || !owner->self->worker)
+		return NULL;
+	dir = configured != NULL ? strdup(configured)
+				 : jsl_format("%s/volumes", data_dir);
+	all = calloc(1, sizeof(*all));
+	if (all != NULL && dir != NULL) {
+		all->owner = owner;
+		r = open_disk(all, dir, data_dir);
+	}
+	if (r == 0)
+		return all;
+	explain_absence(owner, dir != NULL ? dir : data_dir, r);
+	peer_volumes_free(all);
+	return NULL;
+}
+
+void peer_volumes_start(struct peer_volumes *all, struct jsl_store *store,
+			struct jsl_runner *runner,
+			const struct peer_volumes_callbacks *callbacks, void *arg)
+{
+	all->store = store;
+	all->catalog = jsl_store_catalog(store);
+	all->runner = runner;
+	all->callbacks = callbacks;
+	all->arg = arg;
+	all->observer =
+		(struct jsl_catalog_observer){.on_complete = on_complete, .arg = all};
+	jsl_catalog_observe(all->catalog, &all->observer);
+	volumes__wake(all);
+}
+
+void peer_volumes_free(struct peer_volumes *all)
+{
+	if (all == NULL)
+		return;
+	if (all->catalog != NULL)
+		jsl_catalog_unobserve(&all->observer);
+	jsl_threads_free(all->threads);
+	while (all->by_id.n > 0)
+		free_volume(jsl_order_at(&all->by_id, all->by_id.n - 1));
+	jsl_order_deinit(&all->by_id);
+	if (all->timer != NULL)
+		event_free(all->timer);
+	volume_disk_close(&all->disk);
+	free(all);
+}

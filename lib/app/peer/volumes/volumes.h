@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_PEER_VOLUMES_VOLUMES_H
+#define JSL_PEER_VOLUMES_VOLUMES_H
+
+/*
+ * The volumes of a worker (V1 to V5). This connects the arbiter of each volume
+ * (lib/app/volumes) to the disk, the runner and the catalog. The host claims a volume for
+ * each instance that needs one. Callbacks come from the loop, never from inside a call.
+ */
+
+#include <jsl/instance.h>
+#include <jsl/request.h>
+
+#include "app/daemon/daemon.h"
+#include "app/store/store.h"
+#include "app/volumes/arbiter.h"
+
+#define PEER_VOLUME_TEXT_MAX 512
+
+struct evbuffer;
+struct peer_volume;
+struct peer_volumes;
+
+/** The host embeds this in its instance, and zeroes it. */
+struct peer_claim {
+	/* Set by the host, including the public members of `core`. */
+	struct jsl_arbiter_claim core;
+	struct jsl_instance *jvm;
+	uint32_t size_mb; /* of the volume, after the commit of a candidate */
+
+	/* Private. */
+	struct peer_volume *volume;
+	struct jsl_list link;
+};
+
+/** The texts are borrowed, and for the owner of the function. */
+struct peer_volumes_callbacks {
+	/** The instance starts, but must take no call before on_admit. */
+	void (*on_grant)(struct peer_claim *c);
+	void (*on_admit)(struct peer_claim *c);
+	/** Stop the instance with its hooks, because a release or an import waits. */
+	void (*on_evict)(struct peer_claim *c, const char *why);
+	/** Stop the instance, because the volume cannot be used. Its start has failed. */
+	void (*on_refuse)(struct peer_claim *c, const char *why);
+	/** A line for the output of the instance. */
+	void (*on_wait)(struct peer_claim *c, const char *text);
+	/** A line for the log of the version @number. */
+	void (*on_note)(void *arg, uint64_t number, const char *text);
+	/** The version @number may start again, after its volume was unusable. */
+	void (*on_reopen)(void *arg, uint64_t number);
+	/** Called after any of these, and whenever a problem may have changed. */
+	void (*on_change)(void *arg);
+};
+
+/**
+ * Opens the directory of the volumes. Returns NULL if this worker
+ * has no volumes, after a log line unless that is its configuration.
+ */
+struct peer_volumes *peer_volumes_new(struct daemon_node *owner, const char *data_dir);
+/** Call this before the loop runs. All arguments are borrowed. */
+void peer_volumes_start(struct peer_volumes *all, struct jsl_store *store,
+			struct jsl_runner *runner,
+			const struct peer_volumes_callbacks *callbacks, void *arg);
+/** All claims must have been dropped. Call it before the runner is freed. NULL is fine.
+ */
+void peer_volumes_free(struct peer_volumes *all);
+
+/* ---- instances ---- */
+
+/** Returns false if this worker does not have the volume @id. @all may be NULL. */
+bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim *c);
+/* The next three do nothing without a claim. */
+void peer_claim_ready(struct peer_claim *c);
+void peer_claim_adopt(struct peer_claim *c, struct jsl_arbiter_revision revision);
+void peer_claim_drop(struct peer_claim *c);
+/** Call this regularly while there are instances, to enforce the sizes (V5). */
+void peer_volumes_sample(struct peer_volumes *all, uint64_t now_us);
+
+/* ---- exports and imports ---- */
+
+/** Replies to @request, whose VolumeRequest is @query. */
+void peer_volumes_take(struct peer_volumes *all, const struct jsl_node_request *request,
+		       struct jsl_bytes query);
+/** The request @id was cancelled. It may be any request. */
+void peer_volumes_cancel(struct peer_volumes *all, uint64_t id);
+
+/* ---- monitoring ---- */
+
+struct peer_volume_problem {
+	Store__FunctionProblem__Code code;
+	bool prevents_starts;
+	char text[PEER_VOLUME_TEXT_MAX]; /* continues "NAME@VERSION " */
+};
+
+/** Returns false if @volume, which names this worker, has no problem. */
+bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *volume,
+			  struct peer_volume_problem *ret_problem);
+void peer_volumes_metrics(const struct peer_volumes *all, struct evbuffer *out);
+
+#endif

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Creates a volume, replaces its state file and removes it, in a thread, because each of
+ * these waits for the disk. After a failure nobody knows which state the disk has, so the
+ * write is repeated until it succeeds, and the arbiter waits meanwhile.
+ */
+
+#include "config.h"
+
+#include <errno.h>
+#include <inttypes.h>
+
+#include <jsl/err.h>
+
+#include "app/peer/volumes/volumes_int.h"
+#include "base/cleanup.h"
+#include "base/clock.h"
+#include "base/log.h"
+
+#define RETRY_US UINT64_C(1000000)
+
+#define volume_of(t) jsl_container_of(t, struct peer_volume, writer.task)
+
+/* A write without bytes is the removal. */
+static bool run(struct jsl_task *task)
+{
+	struct peer_volume *v = volume_of(task);
+	const struct volume_disk *disk = &v->all->disk;
+	struct volume_writer *w = &v->writer;
+
+	if (w->bytes == NULL)
+		w->result = volume_remove(disk, v->id);
+	else if (v->exists)
+		w->result = volume_save(disk, v->id, w->bytes);
+	else
+		w->result = volume_create(disk, v->id, w->bytes, v->all->runner);
+	return false;
+}
+
+static void fail(struct peer_volume *v, int err)
+{
+	struct volume_writer *w = &v->writer;
+
+	if (err != w->err)
+		jsl_log_write(&v->all->owner->log, JSL_LOG_WARN, "node",
+			      "cannot write to %s/%016" PRIx64 ": %s", v->all->disk.dir,
+			      v->id, jsl_strerror(err));
+	w->err = err;
+	w->is_dirty = !v->is_doomed;
+	w->retry_us = jsl_now_us() + RETRY_US;
+	v->cleared = 0;
+}
+
+static void end(struct jsl_task *task)
+{
+	struct peer_volume *v = volume_of(task);
+	struct volume_writer *w = &v->writer;
+	jsl_autounref struct jsl_blob *bytes = jsl_steal(&w->bytes);
+
+	w->is_running = false;
+	volumes__wake(v->all);
+	if (w->result < 0) {
+		fail(v, w->result);
+		return;
+	}
+	w->err = 0;
+	v->exists = true;
+	v->is_removed = bytes == NULL;
+	if (!w->is_answer)
+		return;
+	w->is_awaited = false;
+	jsl_arbiter_saved(&v->arbiter);
+}
+
+static struct jsl_blob *encode(struct peer_volume *v)
+{
+	Volume__File file = VOLUME__FILE__INIT;
+
+	file.record = v->record;
+	file.dirs = v->state.dirs;
+	file.n_dirs = JSL_ARBITER_ROLES;
+	file.has_undo = v->state.has_undo;
+	file.history = v->state.history;
+	file.served_number = v->state.served.number;
+	file.served_revision = v->state.served.revision;
+	file.discarded = v->discarded_ms;
+	file.replaced = v->replaced_ms;
+	return volume_file_encode(&file);
+}
+
+static int submit(struct peer_volume *v)
+{
+	struct peer_volumes *all = v->all;
+	struct volume_writer *w = &v->writer;
+	int r = 0;
+
+	if (all->threads == NULL)
+		r = jsl_threads_new(&all->threads, all->owner->daemon->base);
+	if (r < 0)
+		return r;
+	if (!v->is_doomed && (w->bytes = encode(v)) == NULL)
+		return -ENOMEM;
+	w->task = (struct jsl_task){.run = run, .end = end};
+	w->is_running = true;
+	w->is_dirty = false;
+	w->is_answer = w->is_awaited;
+	jsl_threads_submit(all->threads, &w->lane, &w->task);
+	return 0;
+}
+
+uint64_t volume__write(struct peer_volume *v, uint64_t now_us)
+{
+	struct volume_writer *w = &v->writer;
+	bool is_due = w->is_dirty && (!v->is_doomed || v->cleared == VOLUME_DIRS);
+	int r = 0;
+
+	if (is_due && !w->is_running && w->retry_us <= now_us)
+		r = submit(v);
+	if (r < 0)
+		fail(v, r);
+	return w->retry_us > now_us ? w->retry_us : UINT64_MAX;
+}
