@@ -14,29 +14,11 @@ from pathlib import Path
 from fixture import BUILD, Cluster, DevCluster
 from sleeping_function import HANDLER, SERVER, Function, images, require_images
 
-PEER_FILES = ["bin/.libs/jsl-peer", "lib/.libs/libjsl.so.0", "lib/io/jsl-writer",
-              "lib/runner/jsl-agent.jar", "lib/runner/jsl-box", "lib/runner/jsl-pager",
-              "lib/runner/jsl-twin.so"]
-
 
 def check(cluster: Cluster) -> str:
     """The output of jsl-peer --check, which must succeed."""
     cluster.configure()
     return subprocess.check_output([*cluster.peers[0].command(), "--check"], text=True)
-
-
-def run_peer_as_nobody(cluster: Cluster) -> None:
-    """The peer runs from a copy, because that user may not reach the build tree."""
-    peer, copy = cluster.peers[0], cluster.dir / "bin"
-    copy.mkdir()
-    for file in PEER_FILES:
-        shutil.copy(BUILD / file, copy)
-    for directory in cluster.data, cluster.dir / "log":
-        directory.mkdir()
-        shutil.chown(directory, "nobody")
-    peer.programs = copy
-    peer.prefix = ["setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups",
-                   "--no-new-privs", "env", f"LD_LIBRARY_PATH={copy}"]
 
 
 class Setups(unittest.TestCase):
@@ -61,7 +43,7 @@ class Setups(unittest.TestCase):
     @unittest.skipIf(os.getuid() != 0, "the other tests already run as an ordinary user")
     def test_as_an_ordinary_user(self) -> None:
         with Cluster() as cluster:
-            run_peer_as_nobody(cluster)
+            cluster.peers[0].run_as_nobody()
             self.assertRegex(check(cluster), "ok +hibernation")
             self.assert_both_kinds_sleep(cluster)
 
@@ -79,7 +61,7 @@ class Setups(unittest.TestCase):
     def test_as_an_ordinary_user_with_control_groups(self) -> None:
         enter_groups = self.delegate("memory") + self.delegate("pids")
         with Cluster(settings="runner { slots = 1 cgroup = required }") as cluster:
-            run_peer_as_nobody(cluster)
+            cluster.peers[0].run_as_nobody()
             cluster.peers[0].prefix[:0] = enter_groups
             self.assert_both_kinds_sleep(cluster)
 

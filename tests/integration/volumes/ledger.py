@@ -1,0 +1,66 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""A function with Ledger.java and a volume.
+
+The server's first argument is its label. With `damage` or the variable DAMAGE, its start overwrites
+the rows, and then exits or, with `hang`, waits. It calls each argument that is a URL, and notes the
+status in the file `calls`. Its shutdown hook notes its label in the file `hooks`.
+
+    /add?ROW     appends a line to the file `rows`, and syncs it
+    /fill?KB     writes a file of this size
+    /read?FILE   the text of a file
+    /events      an event stream that stays open
+    any other    its label
+"""
+
+from pathlib import Path
+from typing import Any
+
+from fixture import Client, Response, wait_for
+
+SOURCE = Path(__file__).with_name("Ledger.java").read_text()
+
+
+class Ledger:
+    def __init__(self, api: Client, name: str, **fields: Any) -> None:
+        self.api, self.name = api, name
+        self.fields = {"source": SOURCE, "server": True, "health_path": "/", "volume": "data",
+                       "volume_mb": 8, **fields}
+
+    def try_release(self, *args: str, **fields: Any) -> Response:
+        body = {**self.fields, "args": args, **fields}
+        return self.api.send("PUT", f"/functions/{self.name}",
+                             {key: value for key, value in body.items() if value is not None})
+
+    def release(self, *args: str, **fields: Any) -> "Ledger":
+        response = self.try_release(*args, **fields)
+        assert response.status in (200, 201), response.text
+        return self
+
+    def call(self, path: str = "") -> Response:
+        return self.api.send("POST", f"/fn/{self.name}/{path}")
+
+    def text(self, path: str = "") -> str:
+        return self.api.ok("POST", f"/fn/{self.name}/{path}").text
+
+    def add(self, row: str) -> "Ledger":
+        self.text(f"add?{row}")
+        return self
+
+    def lines(self, file: str = "rows") -> list[str]:
+        return self.text(f"read?{file}").split()
+
+    def volume(self) -> Any:
+        return self.api.retry("GET", f"/volumes/{self.name}").json
+
+    def await_log(self, text: str) -> None:
+        wait_for(f"'{text}' in the log of {self.name}",
+                 lambda: self.api.retry("GET", f"/functions/{self.name}/logs").text,
+                 lambda log: text in log)
+
+    def await_warning(self, code: str, text: str) -> None:
+        def messages() -> str:
+            listed = self.api.send("GET", "/health").json.get("warnings", [])
+            return " ".join(warning["message"] for warning in listed
+                            if (warning["function"], warning["code"]) == (self.name, code))
+
+        wait_for(f"the warning {code}", messages, lambda found: text in found)

@@ -1,0 +1,171 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+# test-tags: long-functions
+"""V1, V2: a volume stays with its disk, whatever happens to workers and to the store."""
+
+import fcntl
+import os
+import shutil
+import subprocess
+import unittest
+from pathlib import Path
+
+from fixture import BIN, Cluster, DevCluster, Node, wait_for
+from fixture.sleep import wait_for_state
+from ledger import Ledger
+
+
+class SeparateDisks(Cluster):
+    def arguments(self, node: Node) -> list[str]:
+        arguments = super().arguments(node)
+        arguments[arguments.index("--data-dir") + 1] = str(self.dir / node.name)
+        return arguments
+
+    def volumes(self, peer: Node) -> Path:
+        return self.dir / peer.name / "volumes"
+
+
+def await_rows(ledger: Ledger, *rows: str) -> None:
+    wait_for("the function to serve", lambda: ledger.call().status == 200)
+    assert ledger.lines() == list(rows), ledger.lines()
+
+
+class ThreePeers(unittest.TestCase):
+    def setUp(self) -> None:
+        self.cluster = self.enterContext(SeparateDisks(peers=3)).start()
+        self.shop = Ledger(self.cluster.gateway.client, "shop", limits={"queue_wait_ms": 1000})
+        self.shop.release("v1").add("first")
+        self.home = self.cluster.peers[self.shop.volume()["worker"] - 1]
+        self.other = next(peer for peer in self.cluster.peers if peer is not self.home)
+
+    def test_the_function_is_down_while_its_worker_is(self) -> None:
+        self.home.kill()
+        self.shop.await_warning("volume_unavailable", f"{self.home.id}")
+        self.assertEqual(self.shop.call().status, 503)
+        self.assertEqual(self.shop.try_release("v2").verdict, (503, "volume_unavailable"))
+        self.home.start()
+        await_rows(self.shop, "first")
+        self.assertEqual(self.shop.text(), "v1")
+
+    def test_the_cluster_follows_a_moved_directory(self) -> None:
+        self.home.stop()
+        self.other.stop()
+        shutil.rmtree(self.cluster.volumes(self.other))
+        self.cluster.volumes(self.home).rename(self.cluster.volumes(self.other))
+        self.cluster.start()
+        await_rows(self.shop, "first")
+        self.assertEqual(self.shop.volume()["worker"], self.other.id)
+        self.assertEqual(self.shop.lines("hooks"), ["v1"])
+
+    def test_a_copied_directory_blocks_starts(self) -> None:
+        self.other.stop()
+        shutil.rmtree(self.cluster.volumes(self.other))
+        subprocess.check_call(["cp", "-a", self.cluster.volumes(self.home),
+                               self.cluster.volumes(self.other)])
+        self.other.start()
+        self.shop.await_warning("volume_unavailable", "copies of the same directory")
+        self.assertEqual(self.shop.try_release("v2").verdict, (503, "volume_unavailable"))
+        self.other.stop()
+        wait_for("a release", lambda: self.shop.try_release("v2").status < 300)
+        await_rows(self.shop, "first")
+
+
+class OnePeer(unittest.TestCase):
+    def setUp(self) -> None:
+        self.cluster = self.enterContext(Cluster()).start()
+        self.api, self.peer = self.cluster.gateway.client, self.cluster.peers[0]
+        self.shop = Ledger(self.api, "shop").release("v1").add("first")
+        self.dir = self.cluster.data / "volumes" / self.shop.volume()["id"]
+
+    def test_the_processes_of_a_killed_worker_are_awaited(self) -> None:
+        with open(self.dir / "writer") as lock:
+            with self.assertRaises(BlockingIOError):
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            self.peer.kill()
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            self.cluster.start()
+            call = self.api.connect().begin("POST", "/fn/shop/read?rows")
+            wait_for_state(self.cluster, "shop", "starting")
+            call.sock.settimeout(3)
+            with self.assertRaises(TimeoutError):
+                call.sock.recv(1)
+            call.sock.settimeout(60)
+        self.assertEqual(call.finish().text, "first\n")
+
+    def test_a_missing_directory_is_not_created_again(self) -> None:
+        self.peer.stop()
+        aside = self.dir.rename(self.cluster.dir / "aside")
+        self.cluster.start()
+        self.shop.await_warning("volume_unavailable", "is missing on worker 1")
+        self.assertEqual(self.shop.call().status, 503)
+        self.assertEqual(self.shop.try_release("v2").verdict, (503, "volume_unavailable"))
+        self.peer.stop()
+        self.assertFalse(self.dir.exists())
+        aside.rename(self.dir)
+        self.cluster.start()
+        await_rows(self.shop, "first")
+
+    def test_a_damaged_state_is_reported_and_left_alone(self) -> None:
+        self.peer.stop()
+        state = self.dir / "state"
+        damaged = b"\xff" + state.read_bytes()[1:]
+        state.write_bytes(damaged)
+        self.cluster.start()
+        self.shop.await_warning("volume_unavailable", "are damaged")
+        self.assertEqual(self.shop.call().status, 503)
+        self.assertEqual(state.read_bytes(), damaged)
+        self.api.ok("DELETE", "/functions/shop")
+        self.api.ok("DELETE", "/volumes/shop")
+        wait_for("the deletion", lambda: not self.dir.exists())
+
+    def restore(self, backup: Path) -> None:
+        self.cluster.stop()
+        shutil.rmtree(self.peer.data)
+        subprocess.check_call([*self.peer.command(), "--restore", backup])
+        self.cluster.start()
+
+    def test_after_a_restore_known_volumes_resume_and_others_await_adoption(self) -> None:
+        backup = self.cluster.dir / "jsl.backup"
+        subprocess.check_call([BIN / "jsl-client", "backup", backup],
+                              env={**os.environ, "JSL_GATEWAY": self.api.url()})
+        self.shop.release("v2").add("second")
+        wiki = Ledger(self.api, "wiki").release("v1").add("page")
+        self.restore(backup)
+        await_rows(self.shop, "first", "second")
+        self.assertEqual(self.shop.text(), "v1")
+        self.assertEqual(wiki.volume()["state"], "unclaimed")
+        self.api.ok("POST", "/volumes/wiki/adopt", {})
+        await_rows(wiki.release("v1", volume=None, volume_mb=None), "page")
+
+
+class Development(unittest.TestCase):
+    def assert_data_survives(self, cluster: Cluster) -> None:
+        shop = Ledger(cluster.start().gateway.client, "shop").release("v1").add("first")
+        self.assertEqual(shop.try_release("bad", "damage").status, 422)
+        cluster.stop()
+        cluster.start()
+        await_rows(shop, "first")
+        self.assertNotIn("volumes are temporary", cluster.output())
+
+    def test_a_data_directory_that_only_its_owner_can_enter(self) -> None:
+        with DevCluster() as cluster:
+            (cluster.dir / "home").mkdir(0o700)
+            cluster.options = ("--data-dir", str(cluster.dir / "home/data"))
+            self.assert_data_survives(cluster)
+
+    @unittest.skipUnless(os.geteuid() == 0, "the other tests already run as an ordinary user")
+    def test_an_ordinary_user(self) -> None:
+        with DevCluster() as cluster:
+            cluster.options = ("--data-dir", str(cluster.data))
+            cluster.gateway.run_as_nobody()
+            self.assert_data_survives(cluster)
+
+    def test_without_a_data_directory_volumes_are_temporary(self) -> None:
+        with DevCluster() as cluster:
+            Ledger(cluster.start().gateway.client, "shop").release("v1").add("first")
+            cluster.stop()
+            self.assertIn("volumes are temporary", cluster.output())
+            self.assertEqual(list(cluster.dir.glob("jsl-dev-*")), [])
+
+
+unittest.main()
