@@ -146,6 +146,10 @@ write_config() {
 		echo "peer $n { address = \"$prefix-$((n - 1)).$domain:$port\" }"
 	done
 	include "$rest"
+	# The pod of a worker loses its disk, unless the operator has configured one.
+	if [ "$role" = worker ] && ! include "$rest" | grep -qE '^([^#]*[[:space:]}])?volumes\b'; then
+		echo "volumes { enabled = no }"
+	fi
 }
 
 # By default a peer has a slot for each core of the host, however small its container is.

@@ -133,6 +133,13 @@ groups:
         annotations:
           summary: "The function {{ $labels.function }} is evicted repeatedly."
           description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
+      - alert: JslVolumeNeedsAttention
+        expr: max by (code, function) (jsl_function_problems{code=~"volume_full|volume_unavailable"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The volume of {{ $labels.function }} needs attention: {{ $labels.code }}."
+          description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
       - alert: JslScheduleFails
         expr: max by (code, function) (jsl_function_problems{code=~"schedule_failing|schedule_refused"}) > 0
         for: 2m
