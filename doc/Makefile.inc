@@ -17,7 +17,8 @@ dist_docguides_DATA = \
 	%D%/guides/releases.md \
 	%D%/guides/secrets.md \
 	%D%/guides/services.md \
-	%D%/guides/streams.md
+	%D%/guides/streams.md \
+	%D%/guides/volumes.md
 
 docoperationsdir = $(docdir)/operations
 dist_docoperations_DATA = \
