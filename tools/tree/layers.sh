@@ -54,7 +54,7 @@ lib/app/store     | model client state objects leader api
 lib/runner        | box twin pager sandbox network host files jvm cds pool result job grading instance volume/helper volume
 lib/app/functions | model router pool pool/state pool/dispatch pool/release pool/eviction pool/start pool/control
 lib/app/peer      | files volumes host restore
-lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions admin aws piston web
+lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions volumes admin aws piston web
 lib/app/client    | base cli login api input project output grading init attack mcp commands
 ORDER
 
