@@ -266,7 +266,7 @@ int dev_run(const struct program *p, const struct options *o)
 {
 	struct dev v = {
 		.daemon = {.program = p->name, .options = o, .leave = leave},
-		.peer_conf = {.id = PEER_ID, .vote = true},
+		.peer_conf = {.id = PEER_ID, .vote = true, .worker = true},
 	};
 	struct jsl_addr http;
 	struct jsl_conf *conf;

@@ -60,7 +60,7 @@ class Ledger:
     def await_warning(self, code: str, text: str) -> None:
         def messages() -> str:
             listed = self.api.send("GET", "/health").json.get("warnings", [])
-            return " ".join(warning["message"] for warning in listed
+            return " ".join(warning["detail"] for warning in listed
                             if (warning["function"], warning["code"]) == (self.name, code))
 
         wait_for(f"the warning {code}", messages, lambda found: text in found)
