@@ -514,6 +514,7 @@ enum jsl_rule {
 	JSL_RULE_S49_ABANDON,      /* the leader deletes no attached volume */
 	JSL_RULE_S49_DEPLOYED,     /* the volume of a function is not deleted */
 	JSL_RULE_S49_RESTORE,      /* a restore deletes no data */
+	JSL_RULE_S49_LOSS,         /* nor does an accepted loss */
 	JSL_RULE_S49_WORKER,       /* only the volume's worker gets candidates */
 	JSL_RULE_S49_DUPLICATE,    /* a copy of a disk moves no record */
 	JSL_RULE_S49_GRACE,        /* nor does it at a new leader */

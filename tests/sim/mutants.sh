@@ -66,6 +66,7 @@ none|store_rows|0|nothing
 none|rollouts|100|nothing
 none|store_rollouts|0|nothing
 none|store_updates|0|nothing
+none|store_volumes|0|nothing
 R1|election|10000|an epoch is promised once
 R2|election|10000|a quorum of promises
 R3_SENT|election|10000|the lease counts from the send time
@@ -401,6 +402,17 @@ S48_KEPT|store_rows|0|a regraded attempt stays
 S48_LATE|store_rows|0|an older version's job is regraded
 S48_VERDICT|store_rows|0|only a verdict replaces a mark
 S48_ENDED|store_rows|0|a student cannot cancel a regrade
+S49_OWNER|store_volumes|0|an undeployed volume goes to no other key
+S49_VIEW|store_volumes|0|a key sees only its own volumes
+S49_APPLY|store_volumes|0|the voters check a deployment's volume again
+S49_ABANDON|store_volumes|0|the leader deletes no attached volume
+S49_DEPLOYED|store_volumes|0|the volume of a function is not deleted
+S49_RESTORE|store_volumes|0|a restore deletes no data
+S49_LOSS|store_volumes|0|nor does an accepted loss
+S49_WORKER|store_volumes|0|only the volume's worker gets candidates
+S49_DUPLICATE|store_volumes|0|a copy of a disk moves no record
+S49_GRACE|store_volumes|0|nor does it at a new leader
+S49_UNDO|store_volumes|0|the reply waits until the undo is cleared
 W10_NEEDS|store_functions|0|a handler's run names its feature
 W10_GATEWAY|store_functions|0|an old gateway stores no handler
 W1_REPLY|store|3000|a change waits for the gateways

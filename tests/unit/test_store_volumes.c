@@ -668,6 +668,21 @@ START_TEST(a_restore_keeps_attached_records_and_deletes_no_data)
 }
 END_TEST
 
+START_TEST(an_accepted_loss_leaves_a_pending_volume_for_adoption)
+{
+	int code;
+
+	begin_with_disks();
+	launch(at("/data", release("good 5000")), &code);
+	for (size_t i = 0; i < VOTERS; i++)
+		sim.nodes[i].accepts_loss = true;
+	restart_all();
+	PASS(5000);
+	ck_assert(state()->volumes.n == 0 && list_for(NULL)->volumes[0]->is_unclaimed);
+	finish();
+}
+END_TEST
+
 SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   placement_prefers_space_that_is_not_promised,
 	   a_failed_first_deployment_leaves_nothing_behind,
@@ -682,4 +697,5 @@ SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   deleting_the_volume_of_a_lost_disk_frees_name_and_quota,
 	   a_record_follows_its_disk_but_not_a_copy, a_new_leader_waits_for_all_reports,
 	   only_administrators_see_adopt_and_delete_unclaimed_volumes,
-	   a_restore_keeps_attached_records_and_deletes_no_data)
+	   a_restore_keeps_attached_records_and_deletes_no_data,
+	   an_accepted_loss_leaves_a_pending_volume_for_adoption)

@@ -287,12 +287,19 @@ static void move(struct jsl_store *s, Store__Volume v, const struct jsl_store_no
 		append(s, STORE__COMMAND__KIND__MOVE_VOLUME, v);
 }
 
-/* If a worker were still creating the directory, its report would end the record, and
- * the directory would stay. */
+/*
+ * L30: a lost entry may have attached @v, so its directory is left for adoption.
+ * Otherwise the deletion waits for a worker that is still creating the directory, because
+ * its last report would end the record, and the directory would stay.
+ */
 static void abandon(struct jsl_store *s, const Store__Volume *v)
 {
-	if (v->state == JSL_VOLUME_STATE(CREATING) && !is_overdue(s, v) &&
-	    (jsl_store__awaits_disks(s) || jsl_store__disk_worker(s, v->disk) != NULL))
+	if (s->opts.accepted_loss && v->created_at <= s->session.opened_at &&
+	    JSL_RULE(S49_LOSS))
+		append(s, STORE__COMMAND__KIND__DROP_VOLUME, *v);
+	else if (v->state == JSL_VOLUME_STATE(CREATING) && !is_overdue(s, v) &&
+		 (jsl_store__awaits_disks(s) ||
+		  jsl_store__disk_worker(s, v->disk) != NULL))
 		s->session.volumes.looks_again = true;
 	else
 		append(s, STORE__COMMAND__KIND__ABANDON_VOLUME, *v);

@@ -244,7 +244,7 @@ static int drop(struct jsl_state *st, Store__Command *c, struct jsl_state_effect
 	if (c->volume == NULL)
 		return JSL_E_CORRUPT;
 	v = jsl_state_volume(st, c->volume->id);
-	if (v != NULL && jsl_volume_is_deleting(v)) {
+	if (v != NULL && !jsl_volume_is_attached(v)) {
 		note_change(st, v, e);
 		drop_record(st, v);
 	}
