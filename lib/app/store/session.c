@@ -100,6 +100,13 @@ static void take_subscription(struct jsl_store *s, struct jsl_store_node *n,
 	jsl_store__rollouts_link(s, n->node.id, true);
 }
 
+static void take_unfit(struct jsl_store_node *n, Store__Unfit *unfit)
+{
+	jsl_store_release(n->unfit);
+	n->unfit = unfit;
+	n->unfit->node = n->node.id;
+}
+
 static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 {
 	jsl_autorelease Store__Message *m =
@@ -137,9 +144,7 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	} else if (m->disk_report != NULL && n->worker) {
 		jsl_store__take_disk(s, n, jsl_steal(&m->disk_report));
 	} else if (m->unfit != NULL) {
-		jsl_store_release(n->unfit);
-		n->unfit = jsl_steal(&m->unfit);
-		n->unfit->node = n->node.id;
+		take_unfit(n, jsl_steal(&m->unfit));
 	}
 }
 

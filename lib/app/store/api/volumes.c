@@ -5,7 +5,6 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #include "app/store/api/commands.h"
 #include "app/store/api/owners.h"
@@ -120,7 +119,7 @@ static bool has_id(const struct entry *e, const char *text)
 	char id[17];
 
 	snprintf(id, sizeof(id), "%016" PRIx64, e->volume.id);
-	return strcasecmp(id, text) == 0;
+	return strcmp(id, text) == 0;
 }
 
 /* The lowest rank is what @rpc means. An id beats a name, which any user can choose. */
