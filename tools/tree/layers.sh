@@ -39,7 +39,7 @@ lib/app/transfer     | base files disk transfer                    | libc event 
 lib/app/sheet        | base                                        | libc openssl
 lib/app/http         | base                                        | libc event openssl
 lib/app/daemon       | base files store http                       | libc event
-lib/app/peer         | base files store functions volumes disk logs transfer http daemon | libc event
+lib/app/peer         | base files store functions volumes disk logs transfer http daemon | libc event protobuf
 lib/app/gateway/history | base                                     | pure
 lib/app/gateway      | base store functions logs transfer sheet http daemon peer gateway | libc event jansson openssl zlib
 lib/app/client       | base store/backup sheet                     | libc jansson curl openssl

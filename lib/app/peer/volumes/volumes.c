@@ -26,6 +26,7 @@
 #include "base/util.h"
 
 #define REPORT_US		 UINT64_C(30000000) /* for the free space, which anything may change */
+#define SLOW_COPY_BYTES		 (256 * VOLUME_MB)
 #define OTHER_DISK_RESERVE_BYTES (64 * VOLUME_MB)
 
 void volumes__wake(struct peer_volumes *all)
@@ -201,6 +202,16 @@ static void on_complete(void *arg)
 
 /* ---- claims ---- */
 
+static void explain_wait(const struct peer_volume *v, struct peer_claim *c)
+{
+	if (v->arbiter.operation >= JSL_ARBITER_EXPORT)
+		v->all->callbacks->on_wait(
+			c, "the release waits for an export or import of the volume");
+	else if (volume__used_bytes(v) >= SLOW_COPY_BYTES)
+		v->all->callbacks->on_wait(c, "the volume is copied first, so that a "
+					      "failed start can be undone");
+}
+
 bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim *c)
 {
 	struct peer_volume *v = all != NULL ? jsl_order_get(&all->by_id, id) : NULL;
@@ -210,9 +221,8 @@ bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim
 	c->volume = v;
 	jsl_list_push_back(&v->claims, &c->link);
 	jsl_arbiter_claim(&v->arbiter, &c->core);
-	if (c->core.is_candidate && v->arbiter.operation >= JSL_ARBITER_EXPORT)
-		all->callbacks->on_wait(c, "the release waits for an export or import of "
-					   "the volume");
+	if (c->core.is_candidate)
+		explain_wait(v, c);
 	volumes__wake(all);
 	return true;
 }
