@@ -254,6 +254,7 @@ struct jsl_instance_opts {
 	/**
 	 * Where the instance sees a persistent directory (copied), or NULL. The path is
 	 * absolute, or relative to the working directory; see jsl_volume_check_path().
+	 * Without a sandbox, an absolute path ends the instance with JSL_STATUS_SECURITY.
 	 */
 	const char *volume_path;
 	/**
@@ -271,12 +272,15 @@ struct jsl_instance_volume {
 	const char *dir;
 	/**
 	 * The instance is terminated if it keeps writing to the directory while its file
-	 * system has less free space than this, in bytes.
+	 * system has less free space than this, in bytes. It may take about 16 MB more,
+	 * and then ends with JSL_STATUS_DISK_LIMIT.
 	 */
 	uint64_t reserve_bytes;
 	/**
-	 * A descriptor (borrowed for the call), or -1. The sandbox keeps a duplicate until
-	 * its processes are gone, so a flock(2) on it lasts as long as they can write.
+	 * A descriptor (borrowed for the call), or -1. A process outside the sandbox
+	 * keeps a duplicate until the sandbox's processes are gone, even if the runner is
+	 * killed. So a flock(2) on it lasts as long as they can write. on_end comes after
+	 * that.
 	 */
 	int64_t lock_fd;
 };
@@ -319,7 +323,8 @@ JSL_API void jsl_instance_free(struct jsl_instance *i);
  * @param i      the instance
  * @param volume borrowed for the call
  * @return 0; -EINVAL: the instance is not waiting for a volume, or dir is not absolute;
- * -ESHUTDOWN: it has been stopped; -ENOMEM; an error of dup(2)
+ * -ESHUTDOWN: it has been stopped or has failed; #JSL_E_HEADERS: volume has a field that
+ * this library does not know; -ENOMEM; an error of dup(2)
  */
 JSL_API int jsl_instance_mount(struct jsl_instance *i,
 			       const struct jsl_instance_volume *volume);
@@ -332,7 +337,8 @@ JSL_API int jsl_instance_mount(struct jsl_instance *i,
  *
  * @param i    the instance
  * @param done called once when no process is running or inside a write, unless
- *             jsl_instance_unpause() or on_end comes first
+ *             jsl_instance_unpause() or on_end comes first. Submitted code can delay
+ *             this for ever, so the caller needs a timeout. Not NULL
  * @param arg  passed to done
  * @return 0; -EALREADY: a pause has been requested; -ESHUTDOWN: the instance has ended
  */
@@ -349,6 +355,7 @@ JSL_API void jsl_instance_unpause(struct jsl_instance *i);
 /**
  * Returns the size of the files on the volume that are deleted, but that the instance
  * still has open or mapped. This makes no system call. The number is a few seconds old.
+ * A file that is only mapped counts up to the end of its mapped part.
  *
  * @param i the instance
  * @return bytes
@@ -356,11 +363,12 @@ JSL_API void jsl_instance_unpause(struct jsl_instance *i);
 JSL_API uint64_t jsl_instance_unlinked_bytes(const struct jsl_instance *i);
 
 /**
- * Tells whether an instance has synced a file in its temporary directories, as an embedded
- * database does. Such data is lost with the instance. This also works after the end.
+ * Tells whether an instance has synced a file in its temporary directories, as an
+ * embedded database does. Such data is lost with the instance. This also works after the
+ * end.
  *
  * @param i the instance
- * @return always false for an instance with a volume
+ * @return always false for an instance with a volume, and without a sandbox
  */
 JSL_API bool jsl_instance_has_synced(const struct jsl_instance *i);
 
@@ -384,7 +392,8 @@ JSL_API void jsl_instance_resume_start(struct jsl_instance *i);
 /**
  * Returns the time of the start in which at least one thread was running or waiting for a
  * processor. Threads are sampled every 25 ms, and all the time before the instance has a
- * JVM counts. The number does not grow during a suspension or after the start.
+ * JVM counts. The number does not grow during a suspension, a pause or the wait for a
+ * volume, or after the start.
  *
  * @param i the instance
  * @return µs
@@ -558,7 +567,8 @@ JSL_API uint64_t jsl_instance_last_traffic_us(const struct jsl_instance *i);
 
 /**
  * Returns a warning about the start of an instance, from on_ready on: the server has not
- * responded to jsl_spec.http_probe. on_log gets the same text as a note.
+ * responded to jsl_spec.http_probe, or the volume hides deployed files. on_log gets each
+ * warning as a note.
  *
  * @param i the instance
  * @return one line (borrowed, valid until the instance is freed), or NULL

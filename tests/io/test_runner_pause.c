@@ -65,6 +65,22 @@ START_TEST(stops_all_processes_without_a_sandbox)
 }
 END_TEST
 
+/* A thread that starts a process waits in vfork, where it cannot stop. */
+START_TEST(ends_while_processes_are_being_started)
+{
+	if (!begin())
+		return;
+	START("data", .application = 1);
+	expect_body(&t, "/storm", "fine");
+	for (int n = 0; n < 300; n++) {
+		pause_instance();
+		jsl_instance_unpause(t.i);
+		idle(2);
+	}
+	finish();
+}
+END_TEST
+
 START_TEST(counts_against_no_timeout_of_a_call)
 {
 	if (!begin())
@@ -206,6 +222,6 @@ START_TEST(works_in_each_step_of_a_hibernation)
 END_TEST
 
 SUITE_MAIN("runner_pause", stops_all_processes, stops_all_processes_without_a_sandbox,
-	   counts_against_no_timeout_of_a_call, holds_a_start,
-	   leaves_a_frozen_instance_frozen_and_holds_its_hooks,
+	   ends_while_processes_are_being_started, counts_against_no_timeout_of_a_call,
+	   holds_a_start, leaves_a_frozen_instance_frozen_and_holds_its_hooks,
 	   keeps_locks_and_mappings_across_a_sleep, works_in_each_step_of_a_hibernation)

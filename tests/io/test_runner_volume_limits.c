@@ -49,6 +49,27 @@ START_TEST(only_a_growing_volume_is_stopped_at_the_reserve)
 }
 END_TEST
 
+START_TEST(fallocate_can_only_free_space)
+{
+	struct jsl_runner_opts opts = JSL_RUNNER_OPTS_INIT;
+	char tool[2 * PATH_MAX];
+
+	opts.native = 1;
+	if (!begin_with(opts))
+		return;
+	snprintf(tool, sizeof(tool), "%s/fallocate", volume_dir);
+	copy_file("/usr/bin/fallocate", tool, 0755);
+	START("/data", 0);
+	expect_body(&t, "/little?/data/f", "fine");
+	expect_part(get(&t, "/run?/data/fallocate,-l,9M,/data/f").body, "not supported");
+	expect_part(get(&t, "/run?/data/fallocate,-n,-l,9M,/data/f").body, "supported");
+	expect_body(&t, "/run?/data/fallocate,--punch-hole,-l,1M,/data/f", "0");
+	expect_body(&t, "/run?/data/fallocate,--posix,-l,5M,/data/f", "0");
+	ck_assert_int_eq(size_of("f"), 5 * MB);
+	finish();
+}
+END_TEST
+
 START_TEST(counts_each_deleted_file_of_the_volume_once)
 {
 	if (!begin())
@@ -89,6 +110,6 @@ END_TEST
 
 SUITE_MAIN("runner_volume_limits",
 	   large_files_count_neither_as_temporary_disk_nor_as_memory,
-	   only_a_growing_volume_is_stopped_at_the_reserve,
+	   only_a_growing_volume_is_stopped_at_the_reserve, fallocate_can_only_free_space,
 	   counts_each_deleted_file_of_the_volume_once,
 	   notices_a_sync_of_a_temporary_file)

@@ -60,6 +60,8 @@ static const char volume_source[] = "import java.nio.*; import java.nio.channels
 	   "  p.toFile().mkdir()));")
 	AT("/scribble", "var writer = new Thread(() -> scribble(name));"
 	   "writer.setDaemon(true); writer.start();")
+	AT("/storm", "new Thread(() -> { for (;;) try {"
+	   "new ProcessBuilder(\"/missing\").start(); } catch (IOException e) {} }).start();")
 	AT("/spawn", "child(name); while (!Files.exists(p)) Thread.sleep(10);")
 	AT("/lock", "var c = open(p); kept.add(c.lock());"
 	   "map = c.map(FileChannel.MapMode.READ_WRITE, 0, 8192);")
@@ -74,6 +76,8 @@ static const char volume_source[] = "import java.nio.*; import java.nio.channels
 	   "Files.createLink(b, a); Files.move(b, p.resolve(\"c\"), StandardCopyOption.ATOMIC_MOVE);"
 	   "answer = ((byte[])Files.getAttribute(p.resolve(\"c\"), \"user:k\"))[0] + \" \" +"
 	   "  (p.toFile().getUsableSpace() > 1 << 28);")
+	AT("/run", "var child = new ProcessBuilder(name.split(\",\")).redirectErrorStream(true).start();"
+	   "answer = new String(child.getInputStream().readAllBytes()) + child.waitFor();")
 	AT("/fill", "fill(p, 600, true);")
 	AT("/little", "fill(p, 4, true);")
 	AT("/overwrite", "fill(p, 64, false);")

@@ -10,8 +10,8 @@ import java.nio.ByteOrder;
 
 /**
  * The recent times in which the runner has paused this JVM, which count against no timeout. jsl-box
- * writes them to a file before the JVM continues, because a frame could come too late. Ask only when
- * a timeout seems to have expired.
+ * writes them to a file before the JVM continues, because a frame could come too late. Ask only
+ * when a timeout seems to have expired.
  */
 public final class Pauses {
 	private static final String NAME = ".pauses"; /* JSL_BOX_PAUSES */
