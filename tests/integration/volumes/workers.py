@@ -126,8 +126,9 @@ class OnePeer(unittest.TestCase):
 
     def test_after_a_restore_known_volumes_resume_and_others_await_adoption(self) -> None:
         backup = self.cluster.dir / "jsl.backup"
-        subprocess.check_call([BIN / "jsl-client", "backup", backup],
-                              env={**os.environ, "JSL_GATEWAY": self.api.url()})
+        self.assertIn("does not contain the data of 1 volume", subprocess.check_output(
+            [BIN / "jsl-client", "backup", backup], stderr=subprocess.STDOUT, text=True,
+            env={**os.environ, "JSL_GATEWAY": self.api.url()}))
         self.shop.release("v2").add("second")
         wiki = Ledger(self.api, "wiki").release("v1").add("page")
         self.restore(backup)

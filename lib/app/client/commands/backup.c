@@ -160,12 +160,25 @@ static void summarise(const struct download *d, const char *suffix)
 			plural(b->functions), b->keys, plural(b->keys), files, b->length);
 }
 
-static int report(const struct download *d)
+static void mention_volumes(const struct client *c)
+{
+	json_auto_t *list = client_try_get(c, "/volumes");
+	size_t n = json_array_size(json_object_get(list, "volumes"));
+
+	if (n > 0)
+		client_complain(
+			"the backup does not contain the data of %zu volume%s; save "
+			"each with jsl-client volume NAME export FILE",
+			n, plural(n));
+}
+
+static int report(const struct client *c, const struct download *d)
 {
 	const struct jsl_backup_reader *r = &d->reader;
 	char name[2 * sizeof(r->entry.sha256) + 1];
 
 	summarise(d, r->n_missing > 0 && d->file.path != NULL ? INCOMPLETE : "");
+	mention_volumes(c);
 	if (r->n_missing == 0)
 		return 0;
 	for (size_t i = 0; i < jsl_min(r->n_missing, JSL_COUNT(r->missing)); i++) {
@@ -207,5 +220,5 @@ int client_backup(const struct client *c, const struct client_line *line)
 		code = check(c, &d);
 	if (code == 0)
 		code = deliver(&d);
-	return code == 0 ? report(&d) : code;
+	return code == 0 ? report(c, &d) : code;
 }
