@@ -78,12 +78,12 @@ class Upgrade(unittest.TestCase):
         stranger = self.cluster.gateway.client.with_new_key(stage, hosting=True)
         stranger.expect(403, "DELETE", "/functions/shop")
 
-    def check_new_field(self) -> None:
-        response = self.api.send("PATCH", "/functions/shop", {"plain_env": ["A"], "force": True})
+    def check_new_field(self, field: str, value: object) -> None:
+        response = self.api.send("PATCH", "/functions/shop", {field: value, "force": True})
         is_upgraded = all(node.programs == BIN for node in self.cluster.nodes)
         self.assertEqual(is_upgraded, response.status < 300, response.text)
         if not is_upgraded:
-            self.assertIn("plain_env", response.text)
+            self.assertIn(field, response.text)
 
     def use_features(self, stage: str) -> None:
         self.check_application()
@@ -91,7 +91,8 @@ class Upgrade(unittest.TestCase):
         self.check_streams()
         self.check_hibernation_and_log()
         self.check_owner(stage)
-        self.check_new_field()
+        self.check_new_field("plain_env", ["A"])
+        self.check_new_field("volume", "/data")
 
     def upgrade(self, *nodes: Node) -> None:
         for node in nodes:
