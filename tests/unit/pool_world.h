@@ -31,7 +31,7 @@ struct version {
 	struct jsl_version_settings settings;
 	uint64_t start_ms, save_ms, used_bytes;
 	uint64_t waits_until; /* before this time its starts wait, and make no progress */
-	bool fails, unable, exits, deleted, has_child, fails_to_wake;
+	bool fails, unable, exits, deleted, has_child, fails_to_wake, wakes_for_hooks;
 	uint64_t code_at;
 	unsigned starts, fetches, suspensions, hibernations, stops[JSL_POOL_STOP_END];
 	uint64_t started_at;	       /* the last start */
@@ -252,7 +252,8 @@ static void carry_out(const struct jsl_pool_action *a)
 	case JSL_POOL_STOP:
 		j = jsl_pool_arg(a->instance);
 		demand(j->calls == 0, "W9: an instance is stopped during a call");
-		demand(a->discard == (j->has_image && j->awake_at == NEVER),
+		demand(a->discard == (j->has_image && j->awake_at == NEVER &&
+				      !v->wakes_for_hooks),
 		       "W25: a stop wakes without memory, or skips the shutdown hooks");
 		j->end_at = w.now + END_MS;
 		j->suspended_at = 0;

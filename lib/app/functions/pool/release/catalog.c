@@ -145,6 +145,8 @@ static uint64_t upkeep_time(const struct jsl_pool *p, const struct jsl_pool_vers
 
 	if (pool_is_candidate(v) && !v->gone)
 		return UINT64_MAX;
+	if (!is_in_use(p, v) && !ends && jsl_pool__is_heir(v))
+		return UINT64_MAX;
 	if (!is_in_use(p, v))
 		return ends || !v->loaded ? 0 : v->used_us + KEEP_US;
 	return ends || v->fetching || jsl_pool__has_code(v) ? UINT64_MAX : v->fetch_us;

@@ -43,5 +43,7 @@ bool jsl_pool__stop_first(struct jsl_pool *p, struct jsl_pool_version *v);
 /* volumes.c */
 /** If @v has a volume and is not the version that may use it, pass its calls on. */
 void jsl_pool__forward(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v);
+/** True if @v gets the calls of a replaced version that the pool still has. */
+bool jsl_pool__is_heir(const struct jsl_pool_version *v);
 
 #endif

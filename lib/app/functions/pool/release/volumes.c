@@ -78,6 +78,21 @@ static struct jsl_pool_version *find_newest(const struct jsl_pool *p, uint64_t v
 	return NULL;
 }
 
+/* The caller describes a version only when a call names one that the pool lacks. */
+bool jsl_pool__is_heir(const struct jsl_pool_version *v)
+{
+	if (v->settings.volume == 0 || !may_run(v))
+		return false;
+	jsl_list_foreach (it, &v->owner->versions) {
+		const struct jsl_pool_version *old =
+			jsl_container_of(it, struct jsl_pool_version, link);
+
+		if (old->settings.volume == v->settings.volume && !old->settings.current)
+			return true;
+	}
+	return false;
+}
+
 /* The moved calls are older than those of @to, so they go first. */
 static void move_calls(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *from,
 		       struct jsl_pool_version *to)
