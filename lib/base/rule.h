@@ -559,8 +559,8 @@ enum jsl_rule {
 	JSL_RULE_V2_HISTORY,       /* a new history may have lower numbers */
 	JSL_RULE_V3_BARRIER,       /* writes in progress end before the first pass */
 	JSL_RULE_V3_QUIET,         /* nothing writes during the last pass */
+	JSL_RULE_V3_ENDED,         /* a copy begins again if its paused instance ends */
 	JSL_RULE_V3_CANCELLED,     /* a cancelled copy does not count */
-	JSL_RULE_V3_SWAP_INDEX,    /* a swap voids the index */
 	JSL_RULE_V3_IMPORT_INDEX,  /* an import voids the index */
 	JSL_RULE_V4_FORCED,        /* a revision without a rollout gets a trial too */
 	JSL_RULE_V4_READY,         /* a trial lasts until its instance is ready */

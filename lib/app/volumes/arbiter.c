@@ -78,8 +78,6 @@ static void order_swap(struct jsl_arbiter *a, enum jsl_arbiter_change change,
 	next.dirs[JSL_ARBITER_LIVE] = a->state.dirs[JSL_ARBITER_SPARE];
 	next.dirs[JSL_ARBITER_SPARE] = a->state.dirs[aside];
 	next.dirs[aside] = a->state.dirs[JSL_ARBITER_LIVE];
-	if (JSL_RULE(V3_SWAP_INDEX))
-		a->has_index = false;
 	order_save(a, change, next);
 }
 
@@ -185,13 +183,14 @@ static void cancel_task(struct jsl_arbiter *a)
 
 void jsl_arbiter_abandon_pause(struct jsl_arbiter *a)
 {
-	a->is_retried = arbiter_needs_pause(a);
+	a->is_retried |= arbiter_needs_pause(a);
 }
 
 static void end_mirror(struct jsl_arbiter *a, bool has_succeeded, bool was_cancelled)
 {
 	bool is_retried = a->is_retried && !a->transfer.is_abandoned;
 
+	has_succeeded &= !a->is_retried;
 	a->has_index = has_succeeded;
 	a->is_retried = false;
 	if (has_succeeded && a->operation == JSL_ARBITER_RELEASE) {

@@ -104,7 +104,9 @@ enum jsl_arbiter_action_kind {
 
 	/* Call jsl_arbiter_unlocked() when no process of any sandbox or task is left. */
 	JSL_ARBITER_AWAIT_LOCK,
-	/* Store .state atomically, however many tries it takes; then jsl_arbiter_saved().
+	/*
+	 * Store .state atomically and durably, however many tries it takes. Then call
+	 * jsl_arbiter_saved().
 	 */
 	JSL_ARBITER_SAVE,
 
@@ -175,7 +177,10 @@ struct jsl_arbiter {
 	} transfer;
 };
 
-/** @a needs no cleanup, and must not move. */
+/**
+ * @state must be durable, so sync it first: a killed worker may not have done that. @a
+ * needs no cleanup, and must not move.
+ */
 void jsl_arbiter_init(struct jsl_arbiter *a, const struct jsl_arbiter_state *state);
 /** Returns false if there is nothing to do. */
 bool jsl_arbiter_next(struct jsl_arbiter *a, struct jsl_arbiter_action *ret);

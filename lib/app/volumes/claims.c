@@ -99,6 +99,9 @@ void jsl_arbiter_drop(struct jsl_arbiter *a, struct jsl_arbiter_claim *c)
 		return;
 	a->holder = NULL;
 	a->is_locked = JSL_RULE(V2_LOCK);
+	/* A pause ends with its instance, whose processes may still write. */
+	if (a->is_paused && a->phase == JSL_ARBITER_FINISHING && JSL_RULE(V3_ENDED))
+		a->is_retried = true;
 	a->is_pause_ordered = a->is_paused = false;
 }
 
@@ -130,11 +133,11 @@ static bool is_in_the_way(const struct jsl_arbiter *a)
 
 	switch (a->phase) {
 	case JSL_ARBITER_QUIETING:
-		return a->operation == JSL_ARBITER_RELEASE && !a->is_cancelled;
-	case JSL_ARBITER_FILLED: return true;
+		return a->operation == JSL_ARBITER_RELEASE && !a->is_cancelled &&
+		       next != NULL;
+	case JSL_ARBITER_FILLED: return !a->transfer.is_abandoned;
 	case JSL_ARBITER_ON_TRIAL:
-		/* A committed revision that hangs in its start must not delay its repair.
-		 */
+		/* A committed revision that hangs must not delay its repair. */
 		return !a->holder->is_candidate && !a->holder->is_ready && next != NULL &&
 		       next->is_candidate;
 	default: return false;
