@@ -47,6 +47,11 @@ sources() {
 		echo "$src"/tests/sim/{functions/*,options}.c
 		return
 		;;
+	volumes)
+		echo "$src"/lib/{base/*,app/{functions/pool/*/*,store/model/rollout,volumes/*}}.c
+		echo "$src"/tests/sim/{volumes/*,options}.c
+		return
+		;;
 	pool*) echo "$src"/lib/{base/*,app/functions/pool/*/*}.c "$src/tests/unit/test_$1.c" && return ;;
 	router*)
 		echo "$src"/lib/{base/*,app/functions/{model/placement,router/*},request/stream}.c

@@ -631,6 +631,25 @@ F4_LEAVING|uploads|100|no confirmation during a deletion
 F4_DELETE|uploads|100|a voter deletes unlisted files
 F4_ASIDE|uploads|1|an accepted loss sets files aside
 F8_WITHDRAWN|uploads|1|an eviction ends confirmations
+none|volumes|2000|nothing
+V2_LOCK|volumes|200|the processes of a holder are awaited
+V2_RESTART|volumes|200|those of a killed worker too
+V2_PHASE|volumes|200|no start while the data stands still
+V2_STALE|volumes|200|a stale catalog starts nothing older
+V2_HISTORY|volumes|200|a new history may have lower numbers
+V3_BARRIER|volumes|200|writes end before the first pass
+V3_QUIET|volumes|200|nothing writes during the last pass
+V3_ENDED|volumes|2000|a copy outlives no paused instance
+V3_CANCELLED|volumes|200|a cancelled copy does not count
+V3_IMPORT_INDEX|volumes|2000|an import voids the index
+V4_FORCED|volumes|200|a forced revision gets a trial too
+V4_READY|volumes|200|a trial lasts until readiness
+V4_COMMIT|volumes|200|a trial lasts until the commit
+V4_DURABLE|volumes|200|calls wait until the undo is cleared
+V4_UNDO|volumes|200|a failed trial is undone
+V4_RECOVER|volumes|200|a trial is undone after a crash
+V4_WHOLE|volumes|200|only a complete import becomes live
+V4_SWITCH|volumes|200|an import waits for the instance
 ROWS
 }
 
@@ -647,6 +666,7 @@ Q8 L34 L39|they are refusals, which their tests provoke directly
 S47|it depends on no order of events, and tests/integration/services checks it on a real cluster
 L17|it has several bounds, whose sum the simulator of the journal checks after each step (J5)
 G7 S35 W4 W6 W7 W12 W13 W17 W19 W21 W22 W27 F5 F6 F7|they concern sockets, files and sandboxes, which no simulator has
+V1 V5|they concern records, directories and sizes, which tests/integration/volumes checks on real disks
 EXPLANATIONS
 }
 
@@ -680,7 +700,7 @@ run_row() {
 	}
 	caught=-
 	timeout "$LIMIT_S" "$exe" --seeds "$3" >"$log" 2>&1 || rc=$?
-	if [[ $rc = 0 && $2 =~ ^(election|cluster|journal|operator|functions|uploads)$ ]]; then
+	if [[ $rc = 0 && $2 =~ ^(election|cluster|journal|operator|functions|uploads|volumes)$ ]]; then
 		timeout "$LIMIT_S" "$exe" --stories >"$log" 2>&1 || stories_rc=$?
 	fi
 	if [ $rc = 124 ] || [ $stories_rc = 124 ] || grep -q 'Test timeout expired' "$log"; then
