@@ -263,6 +263,7 @@ static uint64_t count_reads(const char *from, const char *to)
 START_TEST(only_changed_files_are_read_and_only_changed_blocks_are_written)
 {
 	struct statfs fs;
+	int fd;
 
 	if (!volume_set_up(AS_STARTED))
 		return;
@@ -273,6 +274,10 @@ START_TEST(only_changed_files_are_read_and_only_changed_blocks_are_written)
 		ck_assert_uint_eq(count_reads("live", "mirror"), 0);
 		sh("echo x | dd of=live/b bs=1M seek=1 conv=notrunc status=none");
 		ck_assert_uint_eq(count_reads("live", "mirror"), 4);
+		/* A file that is open for writing is read into the page cache. */
+		fd = open("live/a", O_WRONLY | O_CLOEXEC);
+		ck_assert_uint_eq(count_reads("live", "mirror"), 8);
+		close(fd);
 		ck_assert_uint_eq(count_reads("mirror", "live"), 12);
 		start_task(JSL_VOLUME_MIRROR, "mirror", "live");
 		run_to_step(JSL_VOLUME_QUIET);

@@ -199,11 +199,13 @@ static void check_sizes(enum volume_setup setup)
 	expect_size(6, 4 * BLOCK + 100 * MB);
 	sh("fallocate -n -l 1M live/d/empty");
 	expect_size(6, 3 * BLOCK + 101 * MB);
-	sh("chmod 0 live/d/empty live/d live");
+	sh("chmod 0 live/d/empty live/d");
 	if (setup == UNSANDBOXED) {
 		start_task(JSL_VOLUME_MEASURE, "live", NULL);
 		expect_end(-EACCES, "cannot open");
+		ck_assert_uint_gt(v.result.bytes, 100 * MB);
 	} else {
+		sh("chmod 0 live");
 		expect_size(6, 3 * BLOCK + 101 * MB);
 	}
 }

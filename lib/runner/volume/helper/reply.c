@@ -38,6 +38,10 @@ void fail(int err, const char *fmt, ...)
 	struct jsl_volume_reply reply = {.err = err};
 	va_list ap;
 
+	if (request.kind == JSL_VOLUME_MEASURE) {
+		reply.bytes = outcome.bytes;
+		reply.files = outcome.files;
+	}
 	va_start(ap, fmt);
 	vsnprintf(reply.message, sizeof(reply.message), fmt, ap);
 	va_end(ap);
