@@ -21,6 +21,7 @@ header_mans = \
 	%D%/jsl_runner.3 \
 	%D%/jsl_service.3 \
 	%D%/jsl_stream.3 \
+	%D%/jsl_volume.3 \
 	%D%/jsl_voters.3
 man_examples = \
 	%D%/examples/jsl_blob.c \

@@ -35,7 +35,10 @@ enum jsl_volume_task_kind {
 	JSL_VOLUME_MEASURE = 1, /**< Counts its files and bytes. */
 	/** Makes the directory mirror equal to it, and syncs that. */
 	JSL_VOLUME_MIRROR,
-	/** Writes it as a tar archive; see jsl_volume_task_stream(). */
+	/**
+	 * Writes it as a tar archive; see jsl_volume_task_stream(). It must not change
+	 * meanwhile. Tar cannot store sockets, so the message of a success reports them.
+	 */
 	JSL_VOLUME_EXPORT,
 	/** Fills it from a tar archive, which may be compressed, and syncs it. */
 	JSL_VOLUME_IMPORT,
@@ -70,13 +73,17 @@ struct jsl_volume_result {
 	/**
 	 * 0; -EBADMSG: the archive is truncated, malformed or unsafe; -EDQUOT: it exceeds
 	 * max_bytes; -ENOSPC: the disk is full, or has reached reserve_bytes; -ECANCELED:
-	 * the task or its stream was cancelled; or another error.
+	 * the task was cancelled, or its stream was cancelled or has failed; -EBUSY: a
+	 * file changed in an export or after JSL_VOLUME_QUIET; -ENAMETOOLONG: a path is
+	 * too deep to be copied; or another error.
 	 */
 	int err;
-	const char *message; /**< The cause in one line of UTF-8 (borrowed), or "". */
+	/** The cause, or a warning, in one line of UTF-8 (borrowed), or "". */
+	const char *message;
 	/**
 	 * The size of the directory, in bytes. Each file counts once, with the larger of
-	 * its length and its disk space, and with at least 4096 bytes.
+	 * its length and its disk space, and with at least 4096 bytes. A measurement
+	 * that fails reports what it has counted so far.
 	 */
 	uint64_t bytes;
 	uint64_t files; /**< The number of names in the directory, at any depth. */
@@ -96,16 +103,16 @@ struct jsl_volume_task_opts {
 	/** Likewise for the copy of a mirror task. It may have any contents. */
 	const char *mirror;
 	/**
-	 * Likewise for a directory in which a mirror task notes the files that it need not
-	 * compare next time. Its notes are ignored after a failure, after a crash, and
-	 * with another dir or mirror.
+	 * Likewise for a directory in which a mirror task notes the files that it need
+	 * not compare next time. Its notes are ignored after a failure, after a crash,
+	 * and with another dir or mirror. It needs about 50 bytes for each file.
 	 */
 	const char *index;
 	/** The archive of an import into an empty dir. The task takes a reference. */
 	struct jsl_stream *archive;
 	uint64_t compression; /**< Of an export: an enum jsl_volume_compression. */
-	uint64_t max_bytes;   /**< Of an import, as in jsl_volume_result.bytes. */
-	/** A mirror task or an import fails if it would leave less free space, in bytes. */
+	uint64_t max_bytes;   /**< Of an import, as in jsl_volume_result.bytes; 0: any. */
+	/** A mirror task or an import fails if it would leave fewer bytes free. */
 	uint64_t reserve_bytes;
 	int64_t lock_fd; /**< As in struct jsl_instance_volume. */
 	void *arg;	 /**< Passed to the callbacks; borrowed. */
