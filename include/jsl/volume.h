@@ -105,7 +105,8 @@ struct jsl_volume_task_opts {
 	/**
 	 * Likewise for a directory in which a mirror task notes the files that it need
 	 * not compare next time. Its notes are ignored after a failure, after a crash,
-	 * and with another dir or mirror. It needs about 50 bytes for each file.
+	 * with another dir or mirror, and for each file that has changed in either. It
+	 * needs about 50 bytes for each file.
 	 */
 	const char *index;
 	/** The archive of an import into an empty dir. The task takes a reference. */

@@ -561,7 +561,6 @@ enum jsl_rule {
 	JSL_RULE_V3_QUIET,         /* nothing writes during the last pass */
 	JSL_RULE_V3_ENDED,         /* a copy begins again if its paused instance ends */
 	JSL_RULE_V3_CANCELLED,     /* a cancelled copy does not count */
-	JSL_RULE_V3_IMPORT_INDEX,  /* an import voids the index */
 	JSL_RULE_V4_FORCED,        /* a revision without a rollout gets a trial too */
 	JSL_RULE_V4_READY,         /* a trial lasts until its instance is ready */
 	JSL_RULE_V4_COMMIT,        /* and until its candidate is committed */

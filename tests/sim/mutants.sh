@@ -641,7 +641,6 @@ V3_BARRIER|volumes|200|writes end before the first pass
 V3_QUIET|volumes|200|nothing writes during the last pass
 V3_ENDED|volumes|2000|a copy outlives no paused instance
 V3_CANCELLED|volumes|200|a cancelled copy does not count
-V3_IMPORT_INDEX|volumes|2000|an import voids the index
 V4_FORCED|volumes|200|a forced revision gets a trial too
 V4_READY|volumes|200|a trial lasts until readiness
 V4_COMMIT|volumes|200|a trial lasts until the commit

@@ -51,8 +51,7 @@ static void order_task(struct jsl_arbiter *a, enum jsl_arbiter_phase phase,
 	order(a, phase,
 	      (struct jsl_arbiter_action){.kind = kind,
 					  .dir = a->state.dirs[role],
-					  .mirror = a->state.dirs[JSL_ARBITER_SPARE],
-					  .drops_index = !a->has_index});
+					  .mirror = a->state.dirs[JSL_ARBITER_SPARE]});
 }
 
 static void order_mirror(struct jsl_arbiter *a)
@@ -191,7 +190,6 @@ static void end_mirror(struct jsl_arbiter *a, bool has_succeeded, bool was_cance
 	bool is_retried = a->is_retried && !a->transfer.is_abandoned;
 
 	has_succeeded &= !a->is_retried;
-	a->has_index = has_succeeded;
 	a->is_retried = false;
 	if (has_succeeded && a->operation == JSL_ARBITER_RELEASE) {
 		order_save(a, JSL_ARBITER_ARMED, a->state);
@@ -242,8 +240,6 @@ static void begin_transfer(struct jsl_arbiter *a)
 {
 	a->operation = a->transfer.kind;
 	if (a->operation == JSL_ARBITER_IMPORT) {
-		if (JSL_RULE(V3_IMPORT_INDEX))
-			a->has_index = false;
 		order_task(a, JSL_ARBITER_EMPTYING, JSL_ARBITER_CLEAR, JSL_ARBITER_SPARE);
 	} else if (a->transfer.source == JSL_ARBITER_LIVE) {
 		order_mirror(a);

@@ -127,7 +127,6 @@ struct jsl_arbiter_action {
 	struct jsl_arbiter_claim *claim;
 	enum jsl_arbiter_operation operation;
 	uint32_t dir, mirror;
-	bool drops_index; /* MIRROR: the notes of the last mirror task are void */
 	struct jsl_arbiter_state state;
 	enum jsl_arbiter_change change;
 	bool has_succeeded;
@@ -166,8 +165,7 @@ struct jsl_arbiter {
 
 	bool is_locked, awaits_lock; /* processes other than the holder's may be left */
 	bool is_pause_ordered, is_paused;
-	bool is_touched; /* a trial may have changed the live directory */
-	bool has_index;
+	bool is_touched;	       /* a trial may have changed the live directory */
 	bool is_cancelled, is_retried; /* of the running task */
 
 	struct jsl_arbiter_transfer {

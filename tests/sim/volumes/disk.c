@@ -94,11 +94,13 @@ static void begin_mirror(struct task *t)
 static void patch(const struct task *t, unsigned f)
 {
 	const struct dir *live = &w.disk.dirs[t->order.dir];
+	struct dir *copy = &w.disk.dirs[t->order.mirror];
 	uint64_t *noted = &w.disk.index.stamps[f];
 
 	step("task: compares a file");
-	if (*noted != live->stamps[f])
-		set_file(&w.disk.dirs[t->order.mirror], f, live->data.files[f]);
+	if (*noted != live->stamps[f] || w.disk.index.copy_stamps[f] != copy->stamps[f])
+		set_file(copy, f, live->data.files[f]);
+	w.disk.index.copy_stamps[f] = copy->stamps[f];
 	*noted = live->stamps[f] <= t->began_stamp ? live->stamps[f] : 0;
 	proceed();
 }
@@ -118,16 +120,6 @@ static void mirror(struct task *t, unsigned n)
 	} else {
 		patch(t, n - (n < QUIET ? FIRST_PASS : LAST_PASS));
 	}
-}
-
-/* The worker clears the index in a task of its own, which the arbiter does not know. */
-static void drop_index(struct task *t)
-{
-	w.disk.index.is_valid = t->order.drops_index = false;
-	if (t->is_orphan || w.worker.arbiter.is_cancelled)
-		end(true);
-	else
-		proceed();
 }
 
 /* ---- the other tasks ---- */
@@ -160,8 +152,6 @@ static void on_step(void *unused)
 	(void)unused;
 	if (mishap(2)) {
 		end(false);
-	} else if (t->order.kind == JSL_ARBITER_MIRROR && t->order.drops_index) {
-		drop_index(t);
 	} else if (t->order.kind == JSL_ARBITER_MIRROR) {
 		mirror(t, t->step++);
 	} else if (t->step < FILES) {

@@ -90,7 +90,7 @@ struct dir {
 struct index {
 	bool is_valid;
 	uint32_t dir, mirror;
-	uint64_t stamps[FILES];
+	uint64_t stamps[FILES], copy_stamps[FILES];
 };
 
 struct task {

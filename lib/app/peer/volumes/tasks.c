@@ -73,18 +73,6 @@ static void launch_mirror(struct peer_volume *v)
 		       .on_end = on_end});
 }
 
-static void on_index_dropped(void *arg, const struct jsl_volume_result *result)
-{
-	struct peer_volume *v = arg;
-
-	if (result->err != 0 || v->arbiter.is_cancelled) {
-		on_end(v, result);
-		return;
-	}
-	jsl_volume_task_free(jsl_steal(&v->task.running));
-	launch_mirror(v);
-}
-
 static void launch_export(struct peer_volume *v)
 {
 	struct jsl_stream *archive;
@@ -114,9 +102,6 @@ void volume__start_task(struct peer_volume *v, const struct jsl_arbiter_action *
 		launch(v, a->dir, opts);
 	} else if (a->kind == JSL_ARBITER_CLEAR) {
 		launch(v, a->dir, opts);
-	} else if (a->drops_index) {
-		opts.on_end = on_index_dropped;
-		launch(v, VOLUME_INDEX, opts);
 	} else {
 		launch_mirror(v);
 	}
