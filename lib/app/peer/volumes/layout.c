@@ -153,7 +153,8 @@ static int claim_disk(struct volume_disk *disk)
 	if (n < 0)
 		return n == -ENOENT ? create_disk_id(disk) : (int)n;
 	disk->id = parse_id(text, "\n");
-	return disk->id != 0 ? 0 : -EBADMSG;
+	/* A killed worker may have left a new volume that is not durable yet. */
+	return disk->id != 0 ? sync_dir(disk->dir) : -EBADMSG;
 }
 
 int volume_disk_open(struct volume_disk *ret_disk, const char *dir)
@@ -266,7 +267,8 @@ int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_
 	if (file == NULL || file->record->id != id || !has_valid_roles(file))
 		return -EBADMSG;
 	*ret_file = jsl_steal(&file);
-	return 0;
+	/* After a kill, a power cut could still bring the previous state back. */
+	return sync_dir(path_of(disk, id, "", "", path));
 }
 
 static int make_data_dirs(const struct volume_disk *disk, uint64_t id,

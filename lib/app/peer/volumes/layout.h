@@ -53,7 +53,10 @@ int volume_lock(const struct volume_disk *disk, uint64_t id, const char *name);
 
 /** Returns the bytes of a state file (given), or NULL without memory. */
 struct jsl_blob *volume_file_encode(const Volume__File *file);
-/** *@ret_file is given, and has valid roles. -EBADMSG: the file is damaged. */
+/**
+ * Reads the state file, and makes it durable. *@ret_file has valid roles, and is given
+ * even if only the sync fails. -EBADMSG: the file is damaged.
+ */
 int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_file);
 
 /* The next two are atomic and durable, and may be repeated after an error. */
