@@ -358,6 +358,18 @@ static void on_change(void *arg, uint64_t number)
 	host__schedule(h, now_us);
 }
 
+/* A version whose code came before its endpoint has never been in the catalog. */
+static void on_new_history(void *arg)
+{
+	struct host *h = arg;
+	uint64_t now_us = jsl_now_us();
+
+	jsl_map_foreach (it, &h->versions)
+		if (!jsl_pool_is_candidate(it->key.lo))
+			jsl_pool_remove(h->pool, now_us, it->key.lo);
+	host__schedule(h, now_us);
+}
+
 static int load(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 		struct jsl_blob *code)
 {
@@ -394,6 +406,7 @@ void host__observe(struct host *h)
 		.on_code = on_code,
 		.on_complete = on_complete,
 		.on_leader_lost = on_leader_lost,
+		.on_new_history = on_new_history,
 		.on_candidate = on_candidate,
 		.arg = h,
 	};

@@ -466,8 +466,10 @@ void jsl_catalog_event(struct jsl_catalog *c, uint64_t now_us,
 {
 	if (type == JSL_SERVICE_LEADER_LOST || type == JSL_SERVICE_NEW_HISTORY)
 		lose_leader(c, now_us);
-	if (type == JSL_SERVICE_NEW_HISTORY && JSL_RULE(W1_HISTORY))
-		forget_all(c);
+	if (type != JSL_SERVICE_NEW_HISTORY || !JSL_RULE(W1_HISTORY))
+		return;
+	forget_all(c);
+	NOTIFY(c, on_new_history);
 }
 
 uint64_t jsl_catalog_age_us(const struct jsl_catalog *c, uint64_t now_us)

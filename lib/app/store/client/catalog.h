@@ -78,6 +78,8 @@ struct jsl_catalog_observer {
 	void (*on_complete)(void *arg);
 	/* The leader is gone, or has forgotten this node's earlier messages. */
 	void (*on_leader_lost)(void *arg);
+	/* The numbers of all versions are void, and the catalog is empty. */
+	void (*on_new_history)(void *arg);
 	/* At a worker: the leader offers or ends @candidate (borrowed; W14). */
 	void (*on_candidate)(void *arg, const Store__Candidate *candidate);
 	void *arg;
