@@ -704,4 +704,24 @@ await test("a key sees only what it may use", async () => {
 	await sees(page, "#fn-problem", "the name of a function must be");
 });
 
+await test("a volume is added, resized and exported, and outlives its function", async () => {
+	await api("PUT", "functions/diary", { source: handler("diary") });
+	const page = await openAs(TOKEN, "#functions/diary/settings");
+	await press(page, "Add a volume…");
+	await accept(page);
+	await sees(page, "#fn-places", "of 1024 MB");
+	await press(page, "Resize…");
+	await control(page, "Size").fill("8");
+	await accept(page);
+	await sees(page, "#fn-volume", "of 8 MB");
+	assert(await page.locator("#fn-schedule-card").isHidden());
+	await audit(page);
+	const [archive] = await Promise.all([page.waitForEvent("download"), press(page, "Export")]);
+	execFileSync("tar", ["-tzf", await archive.path()]);
+	await press(page, "Delete the function…");
+	await sees(page, "dialog[open]", "Its volume is kept");
+	await accept(page);
+	await api("DELETE", "volumes/diary");
+});
+
 await browser.close();

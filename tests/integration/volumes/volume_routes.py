@@ -1,0 +1,160 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+# test-tags: ci
+"""usage: volume_routes.py [TEST...]
+
+Uses the routes below /volumes on a real cluster. Each response must fit /openapi.json.
+"""
+
+import io
+import random
+import sys
+import tarfile
+import unittest
+from pathlib import Path
+from typing import Any
+
+sys.path.append(str(Path(__file__).parent.parent / "api"))
+
+from api_client import Client  # noqa: E402
+from fixture import Cluster, wait_for  # noqa: E402
+
+MB = 1 << 20
+VOLUME = "/volumes/notes"
+SOURCE = """import com.sun.net.httpserver.*; import java.nio.file.*;
+public class Notes implements HttpHandler {
+    public void handle(HttpExchange x) throws java.io.IOException {
+        Path note = Path.of("/data/note");
+        if (x.getRequestMethod().equals("POST"))
+            Files.write(note, x.getRequestBody().readAllBytes());
+        x.sendResponseHeaders(200, 0);
+        try (var out = x.getResponseBody()) { Files.copy(note, out); }
+    }
+}"""
+
+cluster = Cluster(token="token-of-the-test").start()
+admin = Client(cluster.gateway.http).with_token(cluster.gateway.token)
+ann, bob = (admin.with_new_key(name, hosting=True) for name in ("ann", "bob"))
+caller = cluster.gateway.client
+
+
+def pack(**files: bytes) -> bytes:
+    archive = io.BytesIO()
+    with tarfile.open(fileobj=archive, mode="w") as tar:
+        for name, data in files.items():
+            entry = tarfile.TarInfo(name)
+            entry.size = len(data)
+            tar.addfile(entry, io.BytesIO(data))
+    return archive.getvalue()
+
+
+def unpack(archive: bytes) -> dict[str, bytes]:
+    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
+        return {Path(entry.name).name: file.read() for entry in tar
+                if (file := tar.extractfile(entry))}
+
+
+def transfer(status: int, method: str, action: str, body: Any = None) -> Any:
+    """The worker may still be cleaning up after the previous transfer."""
+    response = wait_for("the volume to be free",
+                        lambda: ann.send(method, f"{VOLUME}/{action}", body),
+                        lambda response: response.status != 409)
+    assert response.status == status, response
+    return response
+
+
+def export(query: str = "") -> dict[str, bytes]:
+    return unpack(transfer(200, "GET", "export" + query).data)
+
+
+def wait_for_state(state: str) -> None:
+    wait_for(state, lambda: ann.expect(200, "GET", VOLUME)["state"] == state)
+
+
+def wait_for_audit(text: str) -> None:
+    wait_for(text, lambda: text in admin.ok("GET", "/logs/summary").text)
+
+
+class Routes(unittest.TestCase):
+    """The tests share one function, and run in the order of their names."""
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        ann.expect(201, "PUT", "/functions/notes",
+                   {"source": SOURCE, "volume": "/data", "volume_mb": 4, "access": "public"})
+        caller.ok("POST", "/fn/notes/", "first")
+
+    def test_1_the_owner_sees_and_resizes_the_volume(self) -> None:
+        volume, = ann.expect(200, "GET", "/volumes")["volumes"]
+        self.assertEqual([volume[f] for f in ("name", "owner", "path", "volume_mb", "deployed")],
+                         ["notes", "ann", "/data", 4, True])
+        self.assertEqual(admin.expect(200, "GET", "/volumes/" + volume["id"])["name"], "notes")
+        ann.expect(400, "PATCH", VOLUME, {"volume_mb": 0})
+        self.assertEqual(ann.expect(200, "PATCH", VOLUME, {"volume_mb": 8})["volume_mb"], 8)
+        wait_for_audit("volume notes resized by the key ann")
+        function = ann.expect(200, "GET", "/functions/notes")
+        self.assertEqual((function["volume"], function["volume_mb"]), ("/data", 8))
+        again = ann.expect(200, "PUT", "/functions/notes", function["request"])
+        self.assertEqual((again["volume_status"]["id"], again["volume_mb"]), (volume["id"], 8))
+
+    def test_2_another_key_finds_nothing(self) -> None:
+        self.assertEqual(bob.expect(200, "GET", "/volumes"), {"volumes": []})
+        self.assertNotIn("volume", bob.ok("GET", "/functions/notes").text)
+        for path in VOLUME, "/volumes/" + ann.expect(200, "GET", VOLUME)["id"]:
+            bob.expect(404, "GET", path)
+            bob.expect(404, "PATCH", path, {"volume_mb": 1})
+            bob.expect(404, "DELETE", path)
+            bob.expect(404, "GET", path + "/export")
+            bob.expect(404, "PUT", path + "/import", pack(note=b"from bob"))
+            bob.expect(403, "POST", path + "/adopt")
+
+    def test_3_an_export_restores_what_an_import_has_replaced(self) -> None:
+        saved = transfer(200, "GET", "export?compression=gzip")
+        self.assertEqual(saved.headers["Content-Type"], "application/gzip")
+        self.assertIn('filename="notes.tar.gz"', saved.headers["Content-Disposition"])
+        transfer(404, "GET", "export?data=replaced")
+        files = {"note": b"second", "ballast": random.randbytes(5 * MB)}
+        self.assertEqual(transfer(200, "PUT", "import", pack(**files)).json["files"], 2)
+        self.assertEqual(export(), files)
+        self.assertEqual(export("?data=replaced"), {"note": b"first"})
+        transfer(200, "PUT", "import", iter([saved.data]))
+        self.assertEqual(caller.ok("GET", "/fn/notes/").text, "first")
+        for verb in "exported", "imported":
+            wait_for_audit(f"volume notes {verb} by the key ann")
+
+    def test_4_a_failed_import_changes_nothing(self) -> None:
+        archive = pack(note=b"wrong", ballast=bytes(MB))
+        transfer(400, "PUT", "import", archive[:MB // 2])
+        transfer(413, "PUT", "import", pack(ballast=b"x" * (32 * MB)))
+        # All of the archive arrives, but the request does not end.
+        wait_for_state("ready")
+        connection = ann.connect().begin("PUT", VOLUME + "/import", archive,
+                                         Content_Length=str(len(archive) + 1))
+        wait_for_state("importing")
+        connection.close()
+        self.assertEqual(export(), {"note": b"first"})
+
+    def test_5_only_the_newest_version_runs(self) -> None:
+        ann.expect(201, "PATCH", "/functions/notes", {"concurrency": 3})
+        stranger = caller.with_token("")
+        for path in "/fn/notes@1/", "/functions/notes@1":
+            response = stranger.send("POST", path, "old")
+            self.assertEqual(response.verdict, (409, "volume_conflict"))
+            self.assertIn("rollback", response.json["detail"])
+        ann.expect(409, "POST", "/2015-03-31/functions/notes:1/invocations")
+        self.assertEqual(caller.ok("GET", "/fn/notes@2/").text, "first")
+        warning, = ann.ok("POST", "/functions/notes/rollback").json["warnings"]
+        self.assertIn("only the code", warning)
+
+    def test_6_the_volume_outlives_its_function(self) -> None:
+        self.assertEqual(ann.expect(409, "DELETE", VOLUME)["code"], "volume_conflict")
+        ann.expect(204, "DELETE", "/functions/notes")
+        self.assertFalse(ann.expect(200, "GET", VOLUME)["deployed"])
+        self.assertEqual(export(), {"note": b"first"})
+        ann.expect(204, "DELETE", VOLUME)
+        wait_for("the volume to be gone", lambda: ann.send("GET", VOLUME).status == 404)
+        wait_for_audit("volume notes deleted by the key ann")
+
+
+with cluster:
+    unittest.main()
