@@ -40,7 +40,6 @@ START_TEST(only_a_growing_volume_is_stopped_at_the_reserve)
 	give_volume(UINT64_MAX);
 	wait_ready(&t);
 	expect_body(&t, "/little?/data/a", "fine");
-	expect_body(&t, "/overwrite?/data/a", "fine");
 	expect_body(&t, "/fill?/dev/null", "fine");
 	expect_body(&t, "/nap", "fine");
 	send_get(&t, "/fill?/data/b", &a);

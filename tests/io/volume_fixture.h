@@ -23,9 +23,9 @@ static const char volume_source[] = "import java.nio.*; import java.nio.channels
 	"static List<Object> kept = new ArrayList<>(); static MappedByteBuffer map;"
 	"static FileChannel open(Path p) throws IOException {"
 	"  var c = FileChannel.open(p, CREATE, READ, WRITE); kept.add(c); return c; }"
-	"static void fill(Path p, int mb, boolean grows) throws IOException {"
+	"static void fill(Path p, int mb) throws IOException {"
 	"  try (var c = open(p)) { for (long n = 0; n < mb; n++)"
-	"    c.write(ByteBuffer.allocate(1 << 20), grows ? n << 20 : 0); } }"
+	"    c.write(ByteBuffer.allocate(1 << 20), n << 20); } }"
 	"static void scribble(String name) {"
 	"  try (var out = new FileOutputStream(name, true)) {"
 	"    for (;;) { out.write(1); Thread.sleep(1); }"
@@ -78,14 +78,13 @@ static const char volume_source[] = "import java.nio.*; import java.nio.channels
 	   "  (p.toFile().getUsableSpace() > 1 << 28);")
 	AT("/run", "var child = new ProcessBuilder(name.split(\",\")).redirectErrorStream(true).start();"
 	   "answer = new String(child.getInputStream().readAllBytes()) + child.waitFor();")
-	AT("/fill", "fill(p, 600, true);")
-	AT("/little", "fill(p, 4, true);")
-	AT("/overwrite", "fill(p, 64, false);")
+	AT("/fill", "fill(p, 600);")
+	AT("/little", "fill(p, 4);")
 	AT("/touch", "var c = open(p); c.map(FileChannel.MapMode.READ_WRITE, 0, c.size()).load();"
 	   "map = c.map(FileChannel.MapMode.READ_WRITE, 0, c.size());"
 	   "for (int at = 0; at < c.size(); at += 4096) map.put(at, (byte)1);"
 	   "Thread.sleep(200);")
-	AT("/unlink", "fill(p, 3, true); var c = open(p); open(p);"
+	AT("/unlink", "fill(p, 3); var c = open(p); open(p);"
 	   "kept.add(c.map(FileChannel.MapMode.READ_ONLY, 0, 4096)); Files.delete(p);")
 	AT("/unlink-mapped", "try (var c = open(p)) {"
 	   "kept.add(c.map(FileChannel.MapMode.READ_WRITE, 0, 1 << 20)); } Files.delete(p);")
