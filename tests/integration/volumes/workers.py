@@ -118,6 +118,24 @@ class OnePeer(unittest.TestCase):
         self.api.ok("DELETE", "/volumes/shop")
         wait_for("the deletion", lambda: not self.dir.exists())
 
+    def test_no_instance_starts_on_a_disk_without_its_reserve(self) -> None:
+        disk = self.cluster.dir / "disk"
+        disk.mkdir()
+        if subprocess.call(["mount", "-t", "tmpfs", "-o", "size=100m", "tmpfs", disk]) != 0:
+            self.skipTest("this user cannot mount a file system")
+        try:
+            self.peer.stop()
+            subprocess.check_call(["cp", "-a", self.dir.parent, disk])
+            (disk / "filler").write_bytes(bytes(80 << 20))
+            self.cluster.settings = f'volumes {{ dir = "{disk}/volumes" }}'
+            self.cluster.start()
+            self.shop.await_warning("volume_full", "the disk of worker 1 is full")
+            self.assertEqual(self.shop.call().status, 503)
+            (disk / "filler").unlink()
+            await_rows(self.shop, "first")
+        finally:
+            subprocess.check_call(["umount", "--lazy", disk])
+
     def restore(self, backup: Path) -> None:
         self.cluster.stop()
         shutil.rmtree(self.peer.data)

@@ -77,6 +77,12 @@ static enum jsl_arbiter_access access_by_disk(struct peer_volume *v)
 			   " MB; enlarge it with `jsl-client volume %s resize MB`",
 			   (used + VOLUME_MB - 1) / VOLUME_MB, limit / VOLUME_MB,
 			   v->record->name);
+	v->is_full = volumes__disk_is_full(v->all);
+	if (v->is_full)
+		return bar(v, JSL_ARBITER_NO_STARTS,
+			   "the disk of worker %" PRIu64
+			   " is full; free some space there",
+			   worker);
 	return JSL_ARBITER_OPEN;
 }
 

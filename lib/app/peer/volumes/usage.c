@@ -20,15 +20,23 @@
 
 /* ---- figures ---- */
 
-uint64_t volumes__free_bytes(const struct peer_volumes *all)
+static uint64_t available_bytes(const struct peer_volumes *all)
 {
 	struct statvfs fs;
-	uint64_t bytes;
 
-	if (statvfs(all->disk.dir, &fs) < 0)
-		return 0;
-	bytes = (uint64_t)fs.f_bavail * fs.f_frsize;
+	return statvfs(all->disk.dir, &fs) < 0 ? 0 : (uint64_t)fs.f_bavail * fs.f_frsize;
+}
+
+uint64_t volumes__free_bytes(const struct peer_volumes *all)
+{
+	uint64_t bytes = available_bytes(all);
+
 	return bytes - jsl_min(bytes, all->reserve_bytes);
+}
+
+bool volumes__disk_is_full(const struct peer_volumes *all)
+{
+	return available_bytes(all) < all->reserve_bytes / 2;
 }
 
 uint64_t volume__used_bytes(const struct peer_volume *v)

@@ -62,7 +62,7 @@ struct peer_volume {
 	int damage; /* 0, or why the files are unusable; then they are never written */
 
 	char obstacle[PEER_VOLUME_TEXT_MAX]; /* why it cannot be mounted, or "" */
-	bool is_full;
+	bool is_full;			     /* the obstacle is its size, or its disk */
 
 	struct volume_writer writer;
 	struct volume_task task;
@@ -141,6 +141,8 @@ void volume__finish_transfer(struct peer_volume *v, const struct jsl_arbiter_act
 /* usage.c */
 /** The free space of the disk beyond its reserve. */
 uint64_t volumes__free_bytes(const struct peer_volumes *all);
+/** Each start may write a little into the reserve, so none is allowed at its half. */
+bool volumes__disk_is_full(const struct peer_volumes *all);
 /** What counts against the size of @v, as far as it is known. */
 uint64_t volume__used_bytes(const struct peer_volume *v);
 /** The size of @v, which a candidate may be about to raise. */
