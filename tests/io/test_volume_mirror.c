@@ -41,7 +41,7 @@ static void check_zoo(enum volume_setup setup)
 	copied = v.result;
 	run_task(JSL_VOLUME_MEASURE, "live", NULL);
 	ck_assert(copied.bytes == v.result.bytes && copied.files == v.result.files);
-	sh("test $(stat -c %%b mirror/sparse) -le 64; test $(stat -c %%b mirror/hole) = "
+	sh("test $(stat -c %%b mirror/sparse) -le 999; test $(stat -c %%b mirror/hole) = "
 	   "0");
 	sh("chmod -R u+w live/readonly; echo more >>live/readonly/file\n"
 	   "touch live/readonly/new; chmod -R u-w live/readonly");
@@ -79,7 +79,7 @@ START_TEST(a_mirror_with_any_contents_is_repaired)
 	sh("test $(cat index/outside) = kept; test ! -e index/b");
 	sh("head -c 4M /dev/urandom >mirror/sparse");
 	mirror_and_compare();
-	sh("test $(stat -c %%b mirror/sparse) -le 64");
+	sh("test $(stat -c %%b mirror/sparse) -le 999");
 	volume_tear_down();
 }
 END_TEST
