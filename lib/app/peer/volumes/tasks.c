@@ -54,6 +54,8 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 	}
 	if (t->order.kind != JSL_ARBITER_READ)
 		volume__forget_size(v, t->order.mirror);
+	else if (result->err == 0 && result->message[0] != '\0')
+		volume__note(v, "export: %s", result->message);
 	jsl_arbiter_task_ended(&v->arbiter, result->err == 0);
 	jsl_volume_task_free(jsl_steal(&t->running));
 	volumes__wake(v->all);

@@ -142,8 +142,9 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 	struct volume_size *size = &jsl_steal(&m->volume)->sizes[m->dir];
 	uint64_t now_us = jsl_now_us();
 
-	/* A tree that a task cannot measure to its end has at least this size. */
-	if (result->err == 0 || result->bytes > size->bytes) {
+	/* A count that may have missed files is only a lower bound. */
+	if (result->bytes > size->bytes ||
+	    (result->err == 0 && !(result->may_be_low && size->is_known))) {
 		size->bytes = result->bytes;
 		size->files = result->files;
 		size->is_known = true;
