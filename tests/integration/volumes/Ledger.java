@@ -15,75 +15,75 @@ import java.util.concurrent.Executors;
 
 /** A server that appends lines to files in data/. ledger.py describes its arguments and routes. */
 public class Ledger {
-    private static final Path DATA = Path.of("data");
+	private static final Path DATA = Path.of("data");
 
-    public static void main(String[] args) throws Exception {
-        Files.createDirectories(DATA);
-        migrate(List.of(args));
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> append("hooks", args[0])));
-        var address = new InetSocketAddress(Integer.parseInt(System.getenv("PORT")));
-        HttpServer server = HttpServer.create(address, 0);
-        server.createContext("/", x -> serve(x, args[0]));
-        server.setExecutor(Executors.newCachedThreadPool());
-        server.start();
-    }
+	public static void main(String[] args) throws Exception {
+		Files.createDirectories(DATA);
+		migrate(List.of(args));
+		Runtime.getRuntime().addShutdownHook(new Thread(() -> append("hooks", args[0])));
+		var address = new InetSocketAddress(Integer.parseInt(System.getenv("PORT")));
+		HttpServer server = HttpServer.create(address, 0);
+		server.createContext("/", x -> serve(x, args[0]));
+		server.setExecutor(Executors.newCachedThreadPool());
+		server.start();
+	}
 
-    private static void migrate(List<String> args) throws Exception {
-        if (args.contains("damage") || System.getenv("DAMAGE") != null) {
-            Files.writeString(DATA.resolve("rows"), "damaged\n", StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
-            System.out.println("the data is damaged");
-            if (args.contains("hang")) {
-                Thread.sleep(Long.MAX_VALUE);
-            }
-            System.exit(3);
-        }
-        for (String arg : args) {
-            if (arg.startsWith("http://")) {
-                var call = (HttpURLConnection) URI.create(arg).toURL().openConnection();
-                append("calls", String.valueOf(call.getResponseCode()));
-            }
-        }
-    }
+	private static void migrate(List<String> args) throws Exception {
+		if (args.contains("damage") || System.getenv("DAMAGE") != null) {
+			Files.writeString(DATA.resolve("rows"), "damaged\n", StandardOpenOption.CREATE,
+					StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.SYNC);
+			System.out.println("the data is damaged");
+			if (args.contains("hang")) {
+				Thread.sleep(Long.MAX_VALUE);
+			}
+			System.exit(3);
+		}
+		for (String arg : args) {
+			if (arg.startsWith("http://")) {
+				var call = (HttpURLConnection) URI.create(arg).toURL().openConnection();
+				append("calls", String.valueOf(call.getResponseCode()));
+			}
+		}
+	}
 
-    private static synchronized void append(String file, String line) {
-        try {
-            Files.writeString(DATA.resolve(file), line + "\n", StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
-            try (var channel = java.nio.channels.FileChannel.open(DATA.resolve(file))) {
-                channel.force(true);
-            }
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
-        }
-    }
+	private static synchronized void append(String file, String line) {
+		try {
+			Files.writeString(DATA.resolve(file), line + "\n", StandardOpenOption.CREATE,
+					StandardOpenOption.APPEND);
+			try (var channel = java.nio.channels.FileChannel.open(DATA.resolve(file))) {
+				channel.force(true);
+			}
+		} catch (IOException e) {
+			throw new IllegalStateException(e);
+		}
+	}
 
-    private static void serve(HttpExchange x, String label) throws IOException {
-        String query = x.getRequestURI().getQuery();
-        String response = label;
-        switch (x.getRequestURI().getPath()) {
-            case "/add":
-                append("rows", query);
-                break;
-            case "/fill":
-                Files.write(DATA.resolve("filler"), new byte[Integer.parseInt(query) << 10]);
-                break;
-            case "/read":
-                Path file = DATA.resolve(query);
-                response = Files.exists(file) ? Files.readString(file) : "";
-                break;
-            case "/events":
-                x.getResponseHeaders().set("Content-Type", "text/event-stream");
-                x.sendResponseHeaders(200, 0);
-                x.getResponseBody().write("data: open\n\n".getBytes(StandardCharsets.UTF_8));
-                x.getResponseBody().flush();
-                return;
-            default:
-                break;
-        }
-        x.sendResponseHeaders(200, 0);
-        try (var out = x.getResponseBody()) {
-            out.write(response.getBytes(StandardCharsets.UTF_8));
-        }
-    }
+	private static void serve(HttpExchange x, String label) throws IOException {
+		String query = x.getRequestURI().getQuery();
+		String response = label;
+		switch (x.getRequestURI().getPath()) {
+			case "/add":
+				append("rows", query);
+				break;
+			case "/fill":
+				Files.write(DATA.resolve("filler"), new byte[Integer.parseInt(query) << 10]);
+				break;
+			case "/read":
+				Path file = DATA.resolve(query);
+				response = Files.exists(file) ? Files.readString(file) : "";
+				break;
+			case "/events":
+				x.getResponseHeaders().set("Content-Type", "text/event-stream");
+				x.sendResponseHeaders(200, 0);
+				x.getResponseBody().write("data: open\n\n".getBytes(StandardCharsets.UTF_8));
+				x.getResponseBody().flush();
+				return;
+			default:
+				break;
+		}
+		x.sendResponseHeaders(200, 0);
+		try (var out = x.getResponseBody()) {
+			out.write(response.getBytes(StandardCharsets.UTF_8));
+		}
+	}
 }
