@@ -9,6 +9,7 @@ bench_append = %D%/append_jsl
 bench_http = %D%/hello
 bench_jobs = %D%/jobs_jsl
 bench_peers = \
+	%D%/Archivist.java \
 	%D%/append.py \
 	%D%/append_etcd.go \
 	%D%/append_zookeeper.c \
@@ -39,6 +40,7 @@ bench_peers = \
 	%D%/slow.py \
 	%D%/slow_systems.py \
 	%D%/streams.py \
+	%D%/volumes.py \
 	%D%/wake.py \
 	%D%/watch.py \
 	%D%/wrk.py
@@ -70,7 +72,7 @@ bench-failover bench-idle bench-members: all $(bench_node)
 bench-append: all $(bench_append)
 bench-dispatch: all $(bench_dispatch)
 bench-files bench-functions bench-grading bench-java bench-junit bench-services bench-streams \
-bench-machine bench-wake bench-watch: all
+bench-machine bench-volumes bench-wake bench-watch: all
 bench-jobs: all $(bench_jobs)
 bench-slow: all tests/integration/netns_hub$(EXEEXT)
 bench-http: all $(bench_http)
@@ -79,7 +81,7 @@ bench-http: BENCH_SCRIPT = cached
 BENCH_SCRIPT = $(@:bench-%=%)
 bench-append bench-dispatch bench-failover bench-files bench-functions bench-grading \
 bench-http bench-idle bench-java bench-jobs bench-junit bench-members bench-services \
-bench-machine bench-slow bench-streams bench-wake bench-watch:
+bench-machine bench-slow bench-streams bench-volumes bench-wake bench-watch:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	$(python_env) python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
@@ -94,4 +96,4 @@ clean-bench:
 .PHONY: bench bench-append bench-dispatch bench-failover bench-files bench-functions \
 	bench-grading bench-http bench-idle bench-java bench-jobs bench-junit bench-members \
 	bench-machine bench-services bench-slow bench-streams bench-wake bench-watch \
-	bench-console clean-bench
+	bench-console bench-volumes clean-bench

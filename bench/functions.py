@@ -292,14 +292,17 @@ PARTS = {"warm": warm, "lambda": lambda_handler, "cold": cold, "idle": idle,
          "neighbours": neighbours, "builds": builds}
 
 
-def parse_arguments(parts: Collection[str], n: int = 5) -> argparse.Namespace:
+def parse_arguments(parts: Collection[str], n: int = 5, **sizes: int) -> argparse.Namespace:
+    """`sizes` are further options with their defaults."""
     parser = argparse.ArgumentParser(description="see the head of this file")
     parser.add_argument("-n", type=int, default=n)
     parser.add_argument("-i", type=int, default=2)
+    for name, default in sizes.items():
+        parser.add_argument(f"--{name}", type=int, default=default)
     parser.add_argument("parts", nargs="*", default=list(parts))
     args = parser.parse_args()
-    if min(args.n, args.i) < 1 or not set(args.parts) <= set(parts):
-        parser.error(f"-n and -i must be at least 1, and the parts are {', '.join(parts)}")
+    if min(vars(args)[name] for name in ("n", "i", *sizes)) < 1 or set(args.parts) - set(parts):
+        parser.error(f"each number must be at least 1, and the parts are {', '.join(parts)}")
     return args
 
 
