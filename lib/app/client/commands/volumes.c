@@ -62,7 +62,7 @@ static int resize(const struct client *c, const struct client_line *line)
 	json_auto_t *body =
 		json_pack("{s:I}", "volume_mb", (json_int_t)strtoll(size, NULL, 10));
 
-	if (size[digits] == '\0' && digits <= SIZE_DIGITS &&
+	if (digits <= SIZE_DIGITS && size[digits] == '\0' &&
 	    size[strspn(size, "0")] != '\0')
 		return change(c, line->words[1], "PATCH", "", body);
 	client_complain(
