@@ -23,6 +23,7 @@ import npm
 import product_rows
 import server_rows
 import stream_rows
+import volume_rows
 from fixture import SOURCE, Cluster, expect
 from fixture.jdks import choose_jdks, java_version, prefix_for
 from fixture.proxies import isolate_network
@@ -33,6 +34,7 @@ ROWS: list[Row] = [
     *stream_rows.ROWS,
     *library_rows.ROWS,
     *product_rows.ROWS,
+    *volume_rows.ROWS,
     *lambda_rows.ROWS,
     *init_rows.ROWS,
 ]

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Callable, Sequence
 
-from fixture import BIN, SOURCE, Client, Cluster, Process, expect
+from fixture import BIN, SOURCE, Client, Cluster, Process, expect, wait_for
 
 APPS = SOURCE / "tests/apps"
 DOMAIN = "fn.localhost"
@@ -92,6 +92,13 @@ class Run(ExitStack):
     def _functions(self) -> list[str]:
         return [item["name"] for item in self.api.expect(200, "GET", "/functions")["functions"]]
 
+    def _volumes(self) -> list[str]:
+        return [item["name"] for item in self.api.expect(200, "GET", "/volumes")["volumes"]]
+
     def delete_functions(self) -> None:
+        """Also deletes their volumes."""
         for name in self._functions():
             self.api.ok("DELETE", f"/functions/{name}")
+        for name in self._volumes():
+            self.api.ok("DELETE", f"/volumes/{name}")
+        wait_for("the volumes to be deleted", lambda: not self._volumes())

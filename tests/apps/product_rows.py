@@ -77,36 +77,52 @@ def rocksdb(side: Side) -> None:
     same("the value", "tea", side.request(200, "GET", "/small").text)
 
 
+def lucene(side: Side) -> None:
+    side.start()
+    for text in "Green tea", "Black tea", "Coffee":
+        side.request(204, "POST", "/", text)
+    same("the number of hits", "2", side.request(200, "GET", "/tea").text)
+
+
 PRODUCTS = APPS / "products"
 KEYCLOAK_ARGUMENTS = "start --optimized --cache=local --http-enabled=true --hostname-strict=false"
-FUSEKI_ARGUMENTS = "--tdb2 --loc=. --update /ds"
+FUSEKI_ARGUMENTS = "--tdb2 --loc=data --update /ds"
+
+KEYCLOAK = Commands(
+    download="mv target/keycloak-* keycloak; jar -cf keycloak/providers/example.jar pom.xml",
+    prepare="keycloak/bin/kc.sh build --db=postgres --health-enabled=true",
+    java=f"keycloak/bin/kc.sh {KEYCLOAK_ARGUMENTS}", ready_path="/realms/master",
+    deploy="jsl-client deploy login keycloak --main-jar lib/quarkus-run.jar --server"
+           " --max-instances 1 --health-port 9000 --health-path /health/ready"
+           " --start-ms 180000 --memory-mb 512 --network localhost:5432 --env-file login.env"
+           " --jvm-option=-Dkc.home.dir=/var/task"
+           " --jvm-option=-Dquarkus.datasource.jdbc.validate-on-borrow=true"
+           f" -- {KEYCLOAK_ARGUMENTS}")
+FUSEKI = Commands(
+    download="mv target/jena-fuseki-server.jar .; mkdir data", port=3030,
+    java=f"java -jar jena-fuseki-server.jar {FUSEKI_ARGUMENTS}",
+    deploy="jsl-client deploy fuseki jena-fuseki-server.jar --server --port 3030"
+           f" --volume data -- {FUSEKI_ARGUMENTS}")
+S3PROXY = Commands(
+    download="mv target/s3proxy.jar .; mkdir data",
+    java="java -jar s3proxy.jar --properties s3proxy.conf",
+    deploy="jsl-client deploy s3 s3proxy.jar --server --port 8080 --volume data"
+           " --max-body-mb 100 --file s3proxy.conf -- --properties s3proxy.conf")
+LUCENE = Commands(
+    download="mv target/lucene-core.jar .", java="java -cp lucene-core.jar Search.java",
+    deploy="jsl-client deploy search Search.java --jar lucene-core.jar --server --volume index")
+ROCKSDB = Commands(
+    download="mv target/rocksdbjni.jar .", java="java -cp rocksdbjni.jar Store.java",
+    deploy="jsl-client deploy store Store.java --jar rocksdbjni.jar --server --native"
+           " --volume data")
 
 ROWS = [
-    compared("keycloak", APPS / "keycloak", keycloak, Commands(
-        download="mv target/keycloak-* keycloak; jar -cf keycloak/providers/example.jar pom.xml",
-        prepare="keycloak/bin/kc.sh build --db=postgres --health-enabled=true",
-        java=f"keycloak/bin/kc.sh {KEYCLOAK_ARGUMENTS}", ready_path="/realms/master",
-        deploy="jsl-client deploy login keycloak --main-jar lib/quarkus-run.jar --server"
-               " --max-instances 1 --health-port 9000 --health-path /health/ready"
-               " --start-ms 180000 --memory-mb 512 --network localhost:5432 --env-file login.env"
-               " --jvm-option=-Dkc.home.dir=/var/task"
-               " --jvm-option=-Dquarkus.datasource.jdbc.validate-on-borrow=true"
-               f" -- {KEYCLOAK_ARGUMENTS}"), guide=GUIDE),
+    compared("keycloak", APPS / "keycloak", keycloak, KEYCLOAK, guide=GUIDE),
     compared("quarkus-jdbc", APPS / "quarkus-jdbc", quarkus_with_database, Commands(
         prepare="jsl-client init app", java="java -jar target/quarkus-app/quarkus-run.jar",
         deploy="jsl-client deploy --network localhost:5432 --env-file app.env")),
-    compared("fuseki", PRODUCTS, fuseki, Commands(
-        download="mv target/jena-fuseki-server.jar .", port=3030,
-        java=f"java -jar jena-fuseki-server.jar {FUSEKI_ARGUMENTS}",
-        deploy="jsl-client deploy fuseki jena-fuseki-server.jar --server --port 3030"
-               f" --max-instances 1 -- {FUSEKI_ARGUMENTS}"), guide=GUIDE),
-    compared("s3proxy", PRODUCTS, s3proxy, Commands(
-        download="mv target/s3proxy.jar .",
-        java="java -jar s3proxy.jar --properties s3proxy.conf",
-        deploy="jsl-client deploy s3 s3proxy.jar --server --port 8080 --max-instances 1"
-               " --max-body-mb 100 --file s3proxy.conf -- --properties s3proxy.conf"), guide=GUIDE),
-    compared("rocksdb", PRODUCTS, rocksdb, Commands(
-        download="mv target/rocksdbjni.jar .", java="java -cp rocksdbjni.jar Store.java",
-        deploy="jsl-client deploy store Store.java --jar rocksdbjni.jar --server --native"
-               " --max-instances 1"), guide=GUIDE),
+    compared("fuseki", PRODUCTS, fuseki, FUSEKI, guide=GUIDE),
+    compared("s3proxy", PRODUCTS, s3proxy, S3PROXY, guide=GUIDE),
+    compared("lucene", PRODUCTS, lucene, LUCENE, guide=GUIDE),
+    compared("rocksdb", PRODUCTS, rocksdb, ROCKSDB, guide=GUIDE),
 ]

@@ -5,6 +5,9 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -13,12 +16,13 @@ import org.rocksdb.RocksDBException;
 /** An open RocksDB. PUT stores and compacts a value, and GET reads it from a new checkpoint. */
 public class Store {
 	private static RocksDB db;
-	private static int checkpoints;
 
 	public static void main(String[] args) throws IOException, RocksDBException {
 		int port = Integer.parseInt(System.getenv().getOrDefault("PORT", "8080"));
 		RocksDB.loadLibrary();
-		db = RocksDB.open(new Options().setCreateIfMissing(true).setBytesPerSync(1 << 16), "db");
+		Files.createDirectories(Path.of("data"));
+		Options options = new Options().setCreateIfMissing(true).setBytesPerSync(1 << 16);
+		db = RocksDB.open(options, "data/db");
 		HttpServer server = HttpServer.create(new InetSocketAddress(port), 0);
 		server.createContext("/", exchange -> {
 			try {
@@ -40,7 +44,7 @@ public class Store {
 			exchange.sendResponseHeaders(204, -1);
 			return;
 		}
-		String directory = "checkpoint-" + checkpoints++;
+		String directory = "data/checkpoint-" + UUID.randomUUID();
 		Checkpoint.create(db).createCheckpoint(directory);
 		try (RocksDB copy = RocksDB.openReadOnly(directory)) {
 			exchange.sendResponseHeaders(200, 0);

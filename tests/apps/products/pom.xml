@@ -21,6 +21,11 @@
               <version>5.6.0</version>
             </artifactItem>
             <artifactItem>
+              <groupId>org.apache.lucene</groupId>
+              <artifactId>lucene-core</artifactId>
+              <version>9.12.3</version>
+            </artifactItem>
+            <artifactItem>
               <groupId>com.h2database</groupId>
               <artifactId>h2</artifactId>
               <version>2.5.252</version>

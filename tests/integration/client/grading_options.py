@@ -219,7 +219,6 @@ class Marks(InFolder):
 class Deletion(unittest.TestCase):
     RESULTS = answer({"results": [{}], "next": "a", "total": 30})
     DELETED = answer(b"", 204)
-    NO_VOLUME = problem(404, "not_found", "there is no such volume")
 
     def test_a_terminal_is_asked_unless_forced(self) -> None:
         for typed in b"\n", b"no\n", b"\4":
@@ -227,8 +226,7 @@ class Deletion(unittest.TestCase):
             self.assertIn(b"sources of 30 students", run.out)
         client("undeploy f", self.RESULTS, self.DELETED, terminal=True, stdin=b"y\n")
         client("undeploy f --force", self.RESULTS, self.DELETED, terminal=True)
-        client("undeploy f", answer({"results": [], "next": None}), self.DELETED, self.NO_VOLUME,
-               terminal=True)
+        client("undeploy f", answer({"results": [], "next": None}), self.DELETED, terminal=True)
 
     def test_a_script_is_told_what_it_has_deleted(self) -> None:
         for cursor, amount in (None, "2"), ("a", "more than 2"):
@@ -239,7 +237,7 @@ class Deletion(unittest.TestCase):
     def test_unknown_results_stop_only_a_terminal(self) -> None:
         failure = problem(503, "no_leader", "there is no leader")
         client("undeploy f", failure, terminal=True, code=125)
-        self.assertEqual(client("undeploy f", failure, self.DELETED, self.NO_VOLUME).err, "")
+        self.assertEqual(client("undeploy f", failure, self.DELETED).err, "")
 
 
 def output(name: str, size: int = 2, **more: object) -> dict[str, object]:
