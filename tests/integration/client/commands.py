@@ -559,7 +559,7 @@ class FunctionsAndKeys(InFolder):
 
     def test_undeploy(self) -> None:
         run = client("undeploy f", problem(400, "bad_request", "no task"), answer(b"", 204),
-                     problem(404, "not_found", "no such volume"), terminal=True)
+                     terminal=True)
         self.assertEqual((run.requests[1].line, run.out), ("DELETE /functions/f", b""))
         client("undeploy f", *[problem(404, "not_found", "no such function")] * 2, code=125)
         self.assertIn("all versions", client("undeploy f@2", code=2).err)

@@ -68,28 +68,30 @@ def read_request(connection: socket.socket) -> Request:
         return Request(line, headers, file.read(int(headers.get("Content-Length", 0))))
 
 
-def accept_request(listener: socket.socket,
-                   stored: bytes | None = None) -> tuple[socket.socket, Request]:
+def accept_request(listener: socket.socket, stored: bytes | None = None,
+                   volume: bytes | None = NO_FUNCTION) -> tuple[socket.socket, Request]:
     """Waits for the next request, and responds to optional queries in the meantime.
 
-    These are the polls of a rollout, which depend on timing, and deploy's query for the stored
-    function, if there is a response for it.
+    These are the polls of a rollout, which depend on timing, and the queries for the stored
+    function and its volume, if there is a response for them.
     """
     while True:
         connection = listener.accept()[0]
         request = read_request(connection)
         response = answer({"rollout": None}) if "/rollout?" in request.line else stored
-        if response is None or not request.line.startswith("GET /functions/"):
+        if request.line.startswith("GET /volumes/"):
+            response = volume
+        if response is None or not request.line.startswith(("GET /functions/", "GET /volumes/")):
             return connection, request
         with connection, contextlib.suppress(ConnectionError):
             connection.sendall(response)
 
 
 def serve(listener: socket.socket, answers: Sequence[bytes], requests: list[Request],
-          stored: bytes | None) -> None:
+          stored: bytes | None, volume: bytes | None) -> None:
     with contextlib.suppress(OSError):  # the listener is shut down
         for data in [*answers, problem(400, "test", "one request too many")]:
-            connection, request = accept_request(listener, stored)
+            connection, request = accept_request(listener, stored, volume)
             with connection:
                 requests.append(request)
                 connection.sendall(data)
@@ -121,7 +123,8 @@ def client(words: str, *answers: bytes, code: int = 0, stdin: bytes = b"",
     """Checks the exit code, and that the client sends one request for each answer."""
     requests: list[Request] = []
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        args = listener, answers, requests, stored if words.startswith("deploy") else None
+        args = (listener, answers, requests, stored if words.startswith("deploy") else None,
+                None if words.startswith("volume") else NO_FUNCTION)
         thread = threading.Thread(target=serve, args=args, daemon=True)
         thread.start()
         url = f"http://127.0.0.1:{listener.getsockname()[1]}"

@@ -109,7 +109,12 @@ class Client(unittest.TestCase):
         client("volume notes import a.tar.zst --yes")
         self.assertEqual("tea", append())
 
-    def test_6_a_volume_outlives_its_function(self) -> None:
+    def test_6_a_failed_release_says_that_the_data_is_kept(self) -> None:
+        Path("Bad.java").write_text(HANDLER.replace("Notes", "Bad").replace(
+            "    public void", "    static { System.exit(3); }\n    public void"))
+        self.assertIn(b"data from before this release", client("update notes Bad.java", 1).stderr)
+
+    def test_7_a_volume_outlives_its_function(self) -> None:
         self.assertIn(b"undeploy notes", client("volume notes delete --yes", 125).stderr)
         self.assertIn(b"volume notes delete", client("undeploy notes").stderr)
         client("volume notes delete", 2)

@@ -34,6 +34,14 @@ json_t *client_volume_get(const struct client *c, const char *name)
 	return path != NULL ? get(c, path, name, "id") : NULL;
 }
 
+json_t *client_volume_try_get(const struct client *c, const char *name)
+{
+	jsl_autofree char *path = client_path("/volumes/", name, "");
+	json_auto_t *volume = path != NULL ? client_try_get(c, path) : NULL;
+
+	return json_object_get(volume, "id") != NULL ? json_incref(volume) : NULL;
+}
+
 char *client_volume_path(const json_t *volume, const char *rest)
 {
 	jsl_autofree char *id = client_escape(client_string(volume, "id", ""));

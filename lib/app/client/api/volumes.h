@@ -16,6 +16,9 @@ json_t *client_volumes_get(const struct client *c);
 /** Likewise of the volume whose name or ID is @name. */
 json_t *client_volume_get(const struct client *c, const char *name);
 
+/** Likewise, but as optional information; see client_try_get(). */
+json_t *client_volume_try_get(const struct client *c, const char *name);
+
 /** The path of the described @volume, and then @rest (given). */
 char *client_volume_path(const json_t *volume, const char *rest);
 

@@ -9,9 +9,11 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
+#include "app/client/api/volumes.h"
 #include "app/client/base/print.h"
 #include "app/client/cli/options.h"
 #include "app/client/commands/commands.h"
+#include "app/client/output/volume.h"
 #include "base/cleanup.h"
 
 /* What would be lost (given), or NULL. An older gateway does not report the total. */
@@ -43,13 +45,10 @@ static bool confirm_loss(const char *name, const char *loss)
 
 static void print_kept_volume(const struct client *c, const char *name)
 {
-	jsl_autofree char *path = client_path("/volumes/", name, "");
-	json_auto_t *volume = client_try_get(c, path);
+	json_auto_t *volume = client_volume_try_get(c, name);
 
-	if (json_object_get(volume, "id") != NULL)
-		client_complain("the volume of %s is kept for its next deployment; to "
-				"delete the data too, run: jsl-client volume %s delete",
-				name, name);
+	if (volume != NULL)
+		client_volume_print_kept(name);
 }
 
 static int undeploy(const struct client *c, const char *name, bool asks)

@@ -8,12 +8,14 @@
 #include <string.h>
 
 #include "app/client/api/request.h"
+#include "app/client/api/volumes.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/cli/settings.h"
 #include "app/client/output/deployment.h"
 #include "app/client/output/result.h"
 #include "app/client/output/task.h"
+#include "app/client/output/volume.h"
 #include "base/cleanup.h"
 
 /* @host may be followed by "=ALIAS". It shares the scheme and the port of the gateway. */
@@ -199,6 +201,19 @@ static int print_compile_error(const struct client *c, const json_t *problem,
 	return code;
 }
 
+static void print_fate_of_volume(const struct client *c, const char *name)
+{
+	json_auto_t *volume = client_volume_try_get(c, name);
+
+	if (volume == NULL)
+		return;
+	if (json_is_true(json_object_get(volume, "deployed")))
+		client_complain("%s: its volume keeps the data from before this release",
+				name);
+	else
+		client_volume_print_kept(name);
+}
+
 static int print_failed_start(const struct client_rollout *rollout, const json_t *problem,
 			      const struct client_project *project)
 {
@@ -215,6 +230,7 @@ static int print_failed_start(const struct client_rollout *rollout, const json_t
 	if (strstr(detail, "--force") == NULL)
 		detail = "the function does not start, so nothing was stored";
 	client_complain("%s: %s", name, detail);
+	print_fate_of_volume(rollout->client, name);
 	return EXIT_FAILURE;
 }
 

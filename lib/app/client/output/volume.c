@@ -159,3 +159,10 @@ int client_volume_print(const struct client *c, const json_t *volume)
 	print_problem(volume);
 	return 0;
 }
+
+void client_volume_print_kept(const char *name)
+{
+	client_complain("the volume of %s is kept for its next deployment; to delete it "
+			"with its data, run: jsl-client volume %s delete",
+			name, name);
+}

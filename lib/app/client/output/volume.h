@@ -12,6 +12,9 @@ int client_volumes_print(const struct client *c, const json_t *volumes);
 /** Print all that is known about @volume. Returns the exit code. */
 int client_volume_print(const struct client *c, const json_t *volume);
 
+/** Say that the volume @name exists without its function, and how to delete it. */
+void client_volume_print_kept(const char *name);
+
 /** The state, the worker and the use of @volume in one line (given). */
 char *client_volume_summary(const json_t *volume);
 
