@@ -75,7 +75,7 @@ monitoring=doc/operations/monitoring.md
 # Metrics. In the sources, their names are in rows of tables and in calls of functions.
 sed -nE -e 's/^.*[{]"([a-z_]+)",.*$/\1/p' -e 's/^.*\((out|buf), "([a-z_]+)",.*$/\2/p' \
 	lib/app/daemon/metrics.c lib/app/peer/files/files.c lib/app/peer/host/metrics.c lib/app/gateway/admin/metrics.c \
-	lib/app/gateway/stats/*.c | sed 's/^/jsl_/' | LC_ALL=C sort -u >"$tmp/counted"
+	lib/app/peer/volumes/report.c lib/app/gateway/stats/*.c | sed 's/^/jsl_/' | LC_ALL=C sort -u >"$tmp/counted"
 grep '^| [a-z]* | .jsl_' "$monitoring" | grep -o 'jsl_[a-z_]*' | LC_ALL=C sort -u >"$tmp/described"
 [ -s "$tmp/counted" ] || echo "no metrics found" >>"$tmp/bad"
 differ counted described "a metric that $monitoring does not describe"

@@ -33,6 +33,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/remember.c \
 	%D%/host/restore.c \
 	%D%/host/sleep.c \
+	%D%/host/streams.c \
 	%D%/host/timer.c \
 	%D%/host/transcript.c %D%/host/transcript.h \
 	%D%/host/versions.c \
@@ -42,6 +43,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/volumes/access.c \
 	%D%/volumes/actions.c \
 	%D%/volumes/layout.c %D%/volumes/layout.h \
+	%D%/volumes/notify.c \
 	%D%/volumes/report.c \
 	%D%/volumes/tasks.c \
 	%D%/volumes/transfers.c \

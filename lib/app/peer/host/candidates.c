@@ -109,7 +109,7 @@ void host__move_instances(struct host *h, const struct host_version *from,
 		if (i->version != from)
 			continue;
 		i->version = to;
-		host__adopt_volume(i);
+		peer_claim_adopt(&i->volume.claim, host_revision_of(i));
 		host__log_attach(i);
 		jsl_record_count(to->record)->starts++;
 		transcript_clear(&i->transcript);

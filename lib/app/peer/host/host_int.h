@@ -185,6 +185,13 @@ static inline bool host__is_other_worker(const struct host *h,
 	       !jsl_placement_is_draining(member);
 }
 
+static inline struct jsl_arbiter_revision host_revision_of(const struct host_instance *i)
+{
+	return (struct jsl_arbiter_revision){
+		.number = i->version->settings.number,
+		.revision = jsl_pool_instance_info(i->pooled).revision};
+}
+
 /* host.c */
 /** Carry out the actions of the pool, and set the timer. */
 void host__act(struct host *h, uint64_t now_us);
@@ -240,10 +247,6 @@ void host__free_handovers(struct host *h);
 /* instances.c */
 void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__cut(const struct jsl_pool_action *a);
-/** Let the retired @i begin its shutdown hooks as soon as it has only WebSockets. */
-void host__stop_with_websockets(struct host_instance *i);
-/** Close the endless streams of @i until @kept streams are left. */
-void host__shed(struct host_instance *i, uint32_t kept, const char *why);
 void host__stop(const struct jsl_pool_action *a);
 /** Tell the pool the memory and the CPU time of each instance. */
 void host__measure(struct host *h, uint64_t now_us);
@@ -315,6 +318,13 @@ void host__asleep(struct host_instance *i, uint64_t now_us,
 		  const struct jsl_sleep_info *info);
 void host__awake(struct host_instance *i, uint64_t now_us);
 
+/* streams.c */
+/** Let the retired @i begin its shutdown hooks as soon as it has only WebSockets. */
+void host__stop_with_websockets(struct host_instance *i);
+/** Close the endless streams of @i until @kept streams are left. */
+void host__shed(struct host_instance *i, uint32_t kept, const char *why);
+void host__abort_streams(struct host_instance *i);
+
 /* timer.c */
 /** Make the timer fire at @at_us at the latest. */
 void host__schedule(struct host *h, uint64_t at_us);
@@ -335,8 +345,6 @@ void host__free_versions(struct host *h);
 extern const struct peer_volumes_callbacks host__volume_callbacks;
 /** The on_needs_volume of an instance. */
 void host__claim_volume(void *instance);
-/** The candidate @i has moved to its committed version. */
-void host__adopt_volume(struct host_instance *i);
 /** V4. True if the nested call @m may come from the start that it would wait for. */
 bool host__delays_own_start(const struct host *h, const struct jsl_message_call *m);
 

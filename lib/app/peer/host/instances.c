@@ -13,10 +13,6 @@
 #include "base/clock.h"
 #include "base/util.h"
 
-/* W20: so few clients can reconnect at once. */
-#define SPARED_WEBSOCKETS 100
-#define CUT_MESSAGE	  "the instance is stopping: see the function's log"
-
 static const char *const stop_texts[JSL_POOL_STOP_END] = {
 	[JSL_POOL_STOP_IDLE] = "it had no call for idle_ms",
 	[JSL_POOL_STOP_EVICTED] =
@@ -275,12 +271,6 @@ static void explain_cut(const struct host *h, const struct jsl_pool_action *a, c
 		snprintf(text, size, "its API key no longer has hosting");
 }
 
-void host__stop_with_websockets(struct host_instance *i)
-{
-	jsl_instance_spare_websockets(i->jvm, SPARED_WEBSOCKETS);
-	jsl_instance_stop(i->jvm);
-}
-
 /* One line stands for all streams, of which there can be thousands. */
 void host__cut(const struct jsl_pool_action *a)
 {
@@ -300,18 +290,7 @@ void host__cut(const struct jsl_pool_action *a)
 		host__stop_with_websockets(i);
 	else
 		jsl_instance_spare_websockets(i->jvm, 0);
-	jsl_instance_abort_streams(i->jvm, CUT_MESSAGE);
-}
-
-void host__shed(struct host_instance *i, uint32_t kept, const char *why)
-{
-	jsl_instance_spare_websockets(i->jvm, SPARED_WEBSOCKETS);
-	if (jsl_instance_shed_streams(i->jvm, kept, CUT_MESSAGE) == 0 || i->is_cut)
-		return;
-	i->is_cut = true;
-	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
-			"the instance begins to close its event streams and WebSockets: ",
-			why, NULL);
+	host__abort_streams(i);
 }
 
 void host__stop(const struct jsl_pool_action *a)

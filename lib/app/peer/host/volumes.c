@@ -100,13 +100,6 @@ const struct peer_volumes_callbacks host__volume_callbacks = {
 
 /* ---- events ---- */
 
-static struct jsl_arbiter_revision revision_of(const struct host_instance *i)
-{
-	return (struct jsl_arbiter_revision){
-		.number = i->version->settings.number,
-		.revision = jsl_pool_instance_info(i->pooled).revision};
-}
-
 void host__claim_volume(void *instance)
 {
 	struct host_instance *i = instance;
@@ -114,18 +107,13 @@ void host__claim_volume(void *instance)
 	struct peer_claim *c = &i->volume.claim;
 
 	c->core.is_candidate = jsl_pool_is_candidate(s->number);
-	c->core.revision = revision_of(i);
+	c->core.revision = host_revision_of(i);
 	c->jvm = i->jvm;
 	c->size_mb = i->version->volume_mb;
 	jsl_pool_await_volume(i->host->pool, i->pooled);
 	if (!peer_volumes_claim(i->host->volumes, s->volume, c))
 		on_refuse(c, "the directory of the volume is missing on its worker");
 	host__act(i->host, jsl_now_us());
-}
-
-void host__adopt_volume(struct host_instance *i)
-{
-	peer_claim_adopt(&i->volume.claim, revision_of(i));
 }
 
 /* ---- calls that would wait for themselves ---- */

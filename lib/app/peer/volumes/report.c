@@ -135,8 +135,8 @@ bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *v
 
 /* ---- metrics ---- */
 
-static void put_gauge(const struct peer_volumes *all, struct evbuffer *out,
-		      const char *name, const char *help,
+static void put_gauge(struct evbuffer *out, const char *name, const char *help,
+		      const struct peer_volumes *all,
 		      uint64_t (*value)(const struct peer_volume *v))
 {
 	jsl_metrics_describe(out, name, help, "gauge");
@@ -156,8 +156,8 @@ void peer_volumes_metrics(const struct peer_volumes *all, struct evbuffer *out)
 	jsl_metrics_gauge(out, "volume_disk_free_bytes",
 			  "Free space for volumes, without the reserve",
 			  volumes__free_bytes(all));
-	put_gauge(all, out, "volume_used_bytes", "Data on a volume", volume__used_bytes);
-	put_gauge(all, out, "volume_size_bytes", "Size of a volume", volume__limit_bytes);
-	put_gauge(all, out, "volume_copy_bytes", "Disk space of the copies of a volume",
+	put_gauge(out, "volume_used_bytes", "Data on a volume", all, volume__used_bytes);
+	put_gauge(out, "volume_size_bytes", "Size of a volume", all, volume__limit_bytes);
+	put_gauge(out, "volume_copy_bytes", "Disk space of the copies of a volume", all,
 		  copy_bytes);
 }

@@ -9,8 +9,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -28,24 +26,6 @@
 #define REPORT_US		 UINT64_C(30000000) /* for the free space, which anything may change */
 #define SLOW_COPY_BYTES		 (256 * VOLUME_MB)
 #define OTHER_DISK_RESERVE_BYTES (64 * VOLUME_MB)
-
-void volumes__wake(struct peer_volumes *all)
-{
-	event_active(all->timer, EV_TIMEOUT, 0);
-}
-
-void volume__note(const struct peer_volume *v, const char *fmt, ...)
-{
-	char text[2 * PEER_VOLUME_TEXT_MAX];
-	va_list args;
-
-	va_start(args, fmt);
-	vsnprintf(text, sizeof(text), fmt, args);
-	va_end(args);
-	jsl_log_write(&v->all->owner->log, JSL_LOG_INFO, "node", "volume of %s: %s",
-		      v->record->name, text);
-	v->all->callbacks->on_note(v->all->arg, v->arbiter.view.newest.number, text);
-}
 
 /* ---- the table ---- */
 

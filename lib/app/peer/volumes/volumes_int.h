@@ -110,13 +110,6 @@ static inline uint32_t volume_live_dir(const struct peer_volume *v)
 	return v->arbiter.state.dirs[JSL_ARBITER_LIVE];
 }
 
-/* volumes.c */
-/** Let the timer run in this pass of the loop. */
-void volumes__wake(struct peer_volumes *all);
-/** Add a line to the log of the volume's function, if that exists. */
-__attribute__((format(printf, 2, 3))) void volume__note(const struct peer_volume *v,
-							const char *fmt, ...);
-
 /* access.c */
 /** Tell the arbiter what the catalog and the disk allow. @record may be NULL. */
 void volume__review_access(struct peer_volume *v, const Store__Volume *record);
@@ -124,6 +117,13 @@ void volume__review_access(struct peer_volume *v, const Store__Volume *record);
 /* actions.c */
 /** Carry out the actions of the arbiter. Returns when to call this again. */
 uint64_t volume__act(struct peer_volume *v, uint64_t now_us);
+
+/* notify.c */
+/** Let the timer run in this pass of the loop. */
+void volumes__wake(struct peer_volumes *all);
+/** Add a line to the log of the volume's function, if that exists. */
+__attribute__((format(printf, 2, 3))) void volume__note(const struct peer_volume *v,
+							const char *fmt, ...);
 
 /* report.c */
 void volumes__report(struct peer_volumes *all);
