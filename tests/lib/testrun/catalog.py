@@ -12,7 +12,7 @@ from .needs import NEEDS
 
 SHARDS = [f"long-{name}" for name in (
     "apps", "cluster", "console", "functions", "machine", "models", "quiet", "runner", "soak",
-    "upgrades")]
+    "upgrades", "volumes")]
 TIERS = ["check", "ci", "style", *SHARDS]
 TAGS = [*TIERS, "alone", "plain", "smoke"]
 NO_TEST = "none"

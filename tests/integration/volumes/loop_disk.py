@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""An ext4 file system in a file, whose power a test can cut."""
+
+import fcntl
+import os
+import shutil
+import struct
+import subprocess
+import sys
+from pathlib import Path
+
+from fixture import same, skip, wait_for
+
+FS_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587d, 2
+INSIDE = "JSL_TEST_MOUNT_NAMESPACE"
+
+
+def restart_in_mount_namespace() -> None:
+    """However the test ends, its mounts and their loop devices disappear with its processes."""
+    if os.environ.pop(INSIDE, None):
+        return
+    if (os.getuid() != 0 or not os.access("/dev/loop-control", os.W_OK)
+            or not shutil.which("mkfs.ext4") or subprocess.call(["unshare", "--mount", "true"])):
+        skip("mounting a file system needs root, loop devices and mkfs.ext4")
+    os.execvpe("unshare", ["unshare", "--mount", sys.executable, "-u", *sys.argv],
+               os.environ | {INSIDE: "yes"})
+
+
+class LoopDisk:
+    def __init__(self, directory: Path, size: str) -> None:
+        self.directory, self.image = directory, directory.with_suffix(".ext4")
+        directory.mkdir()
+        subprocess.run(["mkfs.ext4", "-q", self.image, size], check=True, stdout=subprocess.DEVNULL)
+
+    def devices(self) -> list[str]:
+        command = ["losetup", "--noheadings", "--output", "NAME", "--associated", str(self.image)]
+        return subprocess.check_output(command, text=True).split()
+
+    def mount(self) -> None:
+        subprocess.check_call(["mount", "-o", "loop", self.image, self.directory])
+
+    def unmount(self) -> None:
+        """A dying sandbox keeps the file system alive, so this also waits for the loop device."""
+        subprocess.check_call(["umount", "--lazy", self.directory])
+        wait_for(f"the loop device of {self.image} to be free", lambda: not self.devices())
+
+    def cut_power(self) -> None:
+        """Everything that was not synced is lost, and each later write fails."""
+        directory = os.open(self.directory, os.O_RDONLY)
+        try:
+            # Without the mount, this would shut down a file system of the machine.
+            same(f"the device of {self.directory}",
+                 [os.stat(device).st_rdev for device in self.devices()],
+                 [os.fstat(directory).st_dev])
+            fcntl.ioctl(directory, FS_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
+        finally:
+            os.close(directory)
