@@ -120,16 +120,17 @@ int jsl_runner__job_give_volume(struct jsl_runner_job *job,
 				const struct jsl_instance_volume *given)
 {
 	struct jsl_runner__volume *v = job->volume;
-	jsl_autofree char *dir = strdup(given->dir);
+	jsl_autoclose int lock_fd = -1;
 
-	if (dir == NULL)
-		return -ENOMEM;
 	if (given->lock_fd >= 0) {
-		v->lock_fd = fcntl((int)given->lock_fd, F_DUPFD_CLOEXEC, 0);
-		if (v->lock_fd < 0)
+		lock_fd = fcntl((int)given->lock_fd, F_DUPFD_CLOEXEC, 0);
+		if (lock_fd < 0)
 			return -errno;
 	}
-	v->dir = jsl_steal(&dir);
+	v->dir = strdup(given->dir);
+	if (v->dir == NULL)
+		return -ENOMEM;
+	v->lock_fd = jsl_steal_fd(&lock_fd);
 	v->reserve_bytes = given->reserve_bytes;
 	jsl_runner__kick(job->host);
 	return 0;
