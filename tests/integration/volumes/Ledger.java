@@ -26,6 +26,10 @@ public class Ledger {
 		server.createContext("/", x -> serve(x, args[0]));
 		server.setExecutor(Executors.newCachedThreadPool());
 		server.start();
+		if (List.of(args).contains("late")) {
+			Thread.sleep(500);
+			migrate(List.of("damage"));
+		}
 	}
 
 	private static void migrate(List<String> args) throws Exception {

@@ -96,6 +96,12 @@ class Releases(unittest.TestCase):
                 next(events)
         news.await_log("a release needs its volume")
 
+    def test_without_a_health_path_a_migration_may_fail_after_the_port_is_open(self) -> None:
+        slow = self.ledger("slow")
+        refusal = slow.try_release("bad", "late", health_path="none")
+        self.assertEqual(refusal.status, 422, refusal.text)
+        self.assertEqual(slow.lines(), ["first"])
+
     def test_a_call_of_the_starting_function_itself_fails_at_once(self) -> None:
         loop = self.ledger("loop")
         loop.release("v2", "http://loop.jsl.internal/", services=["loop"], start_ms=20000)
