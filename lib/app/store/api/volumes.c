@@ -224,8 +224,8 @@ static void refuse_standing(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	static const char *const texts[] = {
 		[ATTACHED] = "is not unclaimed; it already has an owner",
-		[PENDING] = "belongs to a deployment that is still running; try again "
-			    "when that has finished",
+		[PENDING] = ("belongs to a deployment that is still running; try again "
+			     "when that has finished"),
 		[UNCLAIMED] = "is unclaimed; adopt it first",
 		[DELETING] = "is being deleted",
 	};
