@@ -706,7 +706,7 @@ await test("a key sees only what it may use", async () => {
 
 await test("a volume is added, resized and exported, and outlives its function", async () => {
 	await api("PUT", "functions/diary", { source: handler("diary") });
-	const page = await openAs(TOKEN, "#functions/diary/settings");
+	const page = await openAs(TOKEN, "#functions/diary/settings", { expected: /status of 40[14]/ });
 	await press(page, "Add a volume…");
 	await accept(page);
 	await sees(page, "#fn-places", "of 1024 MB");
