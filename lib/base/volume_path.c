@@ -79,7 +79,7 @@ static const char *check_place(const char *clean)
 
 const char *jsl_volume_path_check(const char *path)
 {
-	char clean[JSL_VOLUME_PATH_SIZE];
+	char clean[JSL_VOLUME_PATH_SIZE] = "";
 	const char *why;
 
 	if (path == NULL || path[0] == '\0')

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* The leader's side of the catalogs; see publisher.h. */
 
+#include <stdlib.h>
+
 #include "app/store/leader/disks.h"
 #include "app/store/leader/grants.h"
 #include "app/store/leader/store_int.h"
@@ -132,7 +134,7 @@ bool jsl_store__is_behind(const struct jsl_store *s, const struct jsl_store_node
 static void send_page(struct jsl_store *s, struct jsl_store_node *n, bool begins)
 {
 	struct jsl_store_subscriber *to = &n->subscriber;
-	jsl_autofree Store__Volume **volumes = NULL;
+	Store__Volume **volumes = NULL;
 	Store__Message m = STORE__MESSAGE__INIT;
 	struct draft d;
 
@@ -157,6 +159,7 @@ static void send_page(struct jsl_store *s, struct jsl_store_node *n, bool begins
 	to->n_pages++;
 	m.page = &d.page;
 	jsl_store__send(s, n->node.id, &m);
+	free(volumes);
 }
 
 static void send_pages(struct jsl_store *s, struct jsl_store_node *n)
