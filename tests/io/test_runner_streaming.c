@@ -175,9 +175,9 @@ START_TEST(w19_a_stream_outlasts_wall_ms_and_cpu_ms)
 	start(&t, (struct jsl_spec){.limits = limits});
 	begin(&t, &x, "GET", "/download", JSL_CALL_FLUSH);
 	cpu_us = jsl_instance_cpu_us(t.i) + (uint64_t)limits.cpu_ms * 2000;
-	until_us = instance_now_us() + (uint64_t)limits.wall_ms * 1500;
+	until_us = instance_now_us(t.i) + (uint64_t)limits.wall_ms * 1500;
 	while (x.answer.n == 0 &&
-	       (jsl_instance_cpu_us(t.i) < cpu_us || instance_now_us() < until_us)) {
+	       (jsl_instance_cpu_us(t.i) < cpu_us || instance_now_us(t.i) < until_us)) {
 		consume(&x);
 		turn(&f);
 	}
