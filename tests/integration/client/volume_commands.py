@@ -3,7 +3,7 @@
 # test-tags: ci
 """The volume commands with wrong usage, a terminal and a failing gateway.
 
-tests/integration/volumes/client.py uses them on a real cluster.
+tests/integration/volumes/volume_client.py uses them on a real cluster.
 """
 
 import contextlib

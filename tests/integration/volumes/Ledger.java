@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.Executors;
 
-/** A server that appends lines to files in data/. ledger.py describes its arguments and routes. */
+/** A server that appends lines to files in data/. ledger_function.py describes its usage. */
 public class Ledger {
 	private static final Path DATA = Path.of("data");
 

@@ -68,7 +68,7 @@ def export(query: str = "") -> dict[str, bytes]:
 
 
 def wait_for_state(state: str) -> None:
-    wait_for(state, lambda: ann.expect(200, "GET", VOLUME)["state"] == state)
+    wait_for(state, lambda: str(ann.expect(200, "GET", VOLUME)["state"]) == state)
 
 
 def wait_for_audit(text: str) -> None:

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from fixture import BIN, Cluster, DevCluster, Node, wait_for
 from fixture.sleep import wait_for_state
-from ledger import Ledger
+from ledger_function import Ledger
 
 
 class SeparateDisks(Cluster):
@@ -21,8 +21,9 @@ class SeparateDisks(Cluster):
         arguments[arguments.index("--data-dir") + 1] = str(self.dir / node.name)
         return arguments
 
-    def volumes(self, peer: Node) -> Path:
-        return self.dir / peer.name / "volumes"
+
+def volumes_of(peer: Node) -> Path:
+    return peer.cluster.dir / peer.name / "volumes"
 
 
 def await_rows(ledger: Ledger, *rows: str) -> None:
@@ -50,8 +51,8 @@ class ThreePeers(unittest.TestCase):
     def test_the_cluster_follows_a_moved_directory(self) -> None:
         self.home.stop()
         self.other.stop()
-        shutil.rmtree(self.cluster.volumes(self.other))
-        self.cluster.volumes(self.home).rename(self.cluster.volumes(self.other))
+        shutil.rmtree(volumes_of(self.other))
+        volumes_of(self.home).rename(volumes_of(self.other))
         self.cluster.start()
         await_rows(self.shop, "first")
         self.assertEqual(self.shop.volume()["worker"], self.other.id)
@@ -59,9 +60,8 @@ class ThreePeers(unittest.TestCase):
 
     def test_a_copied_directory_blocks_starts(self) -> None:
         self.other.stop()
-        shutil.rmtree(self.cluster.volumes(self.other))
-        subprocess.check_call(["cp", "-a", self.cluster.volumes(self.home),
-                               self.cluster.volumes(self.other)])
+        shutil.rmtree(volumes_of(self.other))
+        subprocess.check_call(["cp", "-a", volumes_of(self.home), volumes_of(self.other)])
         self.other.start()
         self.shop.await_warning("volume_unavailable", "copies of the same directory")
         self.assertEqual(self.shop.try_release("v2").json["code"], "volume_unavailable")
@@ -167,14 +167,16 @@ class Development(unittest.TestCase):
         self.assertNotIn("volumes are temporary", cluster.output())
 
     def test_a_data_directory_that_only_its_owner_can_enter(self) -> None:
-        with DevCluster() as cluster:
+        cluster = DevCluster()
+        with cluster:
             (cluster.dir / "home").mkdir(0o700)
             cluster.options = ("--data-dir", str(cluster.dir / "home/data"))
             self.assert_data_survives(cluster)
 
     @unittest.skipUnless(os.geteuid() == 0, "the other tests already run as an ordinary user")
     def test_an_ordinary_user(self) -> None:
-        with DevCluster() as cluster:
+        cluster = DevCluster()
+        with cluster:
             cluster.options = ("--data-dir", str(cluster.data))
             cluster.gateway.run_as_nobody()
             self.assert_data_survives(cluster)

@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from fixture import CONNECTION_ERRORS, Cluster, read_events, wait_for
 from fixture.sleep import wait_for_state
-from ledger import Ledger
+from ledger_function import Ledger
 
 cluster = Cluster().start()
 api = cluster.gateway.client

@@ -28,7 +28,7 @@ class Ledger:
                        "volume_mb": 8, **fields}
 
     def try_release(self, *args: str, **fields: Any) -> Response:
-        body = {**self.fields, "args": args, **fields}
+        body: dict[str, Any] = {**self.fields, "args": args, **fields}
         return self.api.send("PUT", f"/functions/{self.name}",
                              {key: value for key, value in body.items() if value is not None})
 
