@@ -73,15 +73,15 @@ def accept_request(listener: socket.socket, stored: bytes | None = None,
     """Waits for the next request, and responds to optional queries in the meantime.
 
     These are the polls of a rollout, which depend on timing, and the queries for the stored
-    function and its volume, if there is a response for them.
+    function and for volumes, if there is a response for them.
     """
     while True:
         connection = listener.accept()[0]
         request = read_request(connection)
         response = answer({"rollout": None}) if "/rollout?" in request.line else stored
-        if request.line.startswith("GET /volumes/"):
+        if request.line.startswith("GET /volumes"):
             response = volume
-        if response is None or not request.line.startswith(("GET /functions/", "GET /volumes/")):
+        if response is None or not request.line.startswith(("GET /functions/", "GET /volumes")):
             return connection, request
         with connection, contextlib.suppress(ConnectionError):
             connection.sendall(response)
