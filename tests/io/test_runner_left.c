@@ -25,7 +25,7 @@
 #include "processes.h"
 #include "runner/sandbox/cgroup.h"
 
-enum { KILLS = 30, MOMENTS_US = 60000, LEFT_WAIT_MS = 30000 };
+enum { KILLS = 30, MOMENTS_US = 60000, LEFT_WAIT_MS = 30000, MOUNTS_MAX = 4096 };
 
 static void sleep_us(long us)
 {
@@ -155,7 +155,7 @@ static void adopt(void)
 }
 
 /**
- * Give this process mounts that no other test changes, but that its children can. Without
+ * Give this process mounts that no other test adds to, but that its children can. Without
  * privileges it fails; then its children cannot change the mounts of this process either.
  */
 static bool own_mounts(void)
@@ -165,16 +165,37 @@ static bool own_mounts(void)
 	       mount(NULL, "/", NULL, MS_SHARED | MS_REC, NULL) == 0;
 }
 
-static int count_mounts(void)
+struct mounts {
+	int ids[MOUNTS_MAX];
+	size_t n;
+};
+
+static void list_mounts(struct mounts *ret)
 {
-	FILE *f = fopen("/proc/self/mounts", "re");
-	int byte, n = 0;
+	FILE *f = fopen("/proc/self/mountinfo", "re");
 
 	ck_assert_ptr_nonnull(f);
-	while ((byte = getc(f)) != EOF)
-		n += byte == '\n';
+	for (ret->n = 0; fscanf(f, "%d%*[^\n]", &ret->ids[ret->n]) == 1;)
+		ck_assert_uint_lt(++ret->n, MOUNTS_MAX);
 	fclose(f);
-	return n;
+}
+
+/**
+ * Counting is not enough: when another test removes the directory of one of its mounts,
+ * the kernel detaches the copies of that mount in all namespaces.
+ */
+static void expect_no_new_mount(const struct mounts *before)
+{
+	struct mounts now;
+
+	list_mounts(&now);
+	for (size_t i = 0; i < now.n; i++) {
+		size_t k = 0;
+
+		while (k < before->n && before->ids[k] != now.ids[i])
+			k++;
+		ck_assert_msg(k < before->n, "mount %d is left", now.ids[i]);
+	}
 }
 
 START_TEST(killed_at_any_moment_of_a_start)
@@ -183,8 +204,10 @@ START_TEST(killed_at_any_moment_of_a_start)
 	const char *kills = getenv("JSL_KILLS");
 	int n = kills != NULL ? atoi(kills) : KILLS;
 	struct jsl_rng rng;
-	int mounts = own_mounts() ? count_mounts() : -1;
+	bool has_own_mounts = own_mounts();
+	struct mounts before;
 
+	list_mounts(&before);
 	adopt();
 	jsl_rng_init(&rng, (uint64_t)getpid());
 	opts.slots = 2;
@@ -195,8 +218,8 @@ START_TEST(killed_at_any_moment_of_a_start)
 			return;
 		sleep_us((unsigned)jsl_rng_below(&rng, MOMENTS_US));
 		expect_nothing_after(pid);
-		if (mounts >= 0)
-			ck_assert_int_eq(count_mounts(), mounts);
+		if (has_own_mounts)
+			expect_no_new_mount(&before);
 	}
 	expect_no_groups();
 }
