@@ -177,7 +177,7 @@ final class Dispatcher implements StreamHost {
 			else
 				deliver(type);
 		} catch (EOFException e) {
-			Runtime.getRuntime().exit(0);
+			instance.inputEnded();
 		} catch (IOException e) {
 			instance.end(e);
 		}

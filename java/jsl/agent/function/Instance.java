@@ -175,6 +175,13 @@ public final class Instance implements Call.Host, Server.Host {
 		ServerExit.begin(serverClient);
 	}
 
+	/** The runner has closed the input, so no call is running. It never returns. */
+	void inputEnded() {
+		if (serverClient != null)
+			serverClient.close();
+		Runtime.getRuntime().exit(0);
+	}
+
 	/** There was no memory to receive the call with this @id. */
 	void lost(int id, OutOfMemoryError error) {
 		damaged(error);

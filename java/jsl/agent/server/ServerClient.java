@@ -36,6 +36,7 @@ public final class ServerClient implements Consumer<SelectionKey> {
 	private final long wallNs;
 	private final boolean hasRemoteClients;
 	private long dueNs = System.nanoTime(); /* no call times out earlier; of the collector */
+	private volatile boolean isClosed;
 
 	private final class Collector extends Thread {
 		private final Server.Host host;
@@ -49,11 +50,12 @@ public final class ServerClient implements Consumer<SelectionKey> {
 		@Override
 		public void run() {
 			try {
-				for (;;) {
+				while (!isClosed) {
 					selector.select(ServerClient.this, selectMs());
 					out.release();
 					Thread.interrupted(); /* or select() would return at once for ever */
 				}
+				closeIdleConnections();
 			} catch (Throwable e) {
 				host.end(e);
 			}
@@ -103,6 +105,15 @@ public final class ServerClient implements Consumer<SelectionKey> {
 	public void closeIdleConnections() {
 		for (ServerLink link; (link = takeIdle()) != null;)
 			link.close();
+	}
+
+	/**
+	 * The last call has ended. This ends the collector, because an exiting JVM would wait 300 ms
+	 * for a thread in select().
+	 */
+	public void close() {
+		isClosed = true;
+		selector.wakeup();
 	}
 
 	/** Prefers a connection with the source address that @request needs. */
