@@ -35,7 +35,7 @@ import sys
 import threading
 import time
 from pathlib import Path
-from typing import Callable, Collection
+from typing import Callable, Collection, Mapping
 
 import lab
 import wrk
@@ -306,15 +306,21 @@ def parse_arguments(parts: Collection[str], n: int = 5, **sizes: int) -> argpars
     return args
 
 
+def run_isolated(parts: Mapping[str, Callable[[argparse.Namespace], None]],
+                 args: argparse.Namespace) -> int:
+    """Runs the chosen parts in a network namespace, and returns the exit status."""
+    lab.isolate()
+    for part in args.parts:
+        parts[part](args)
+    return 0
+
+
 def main() -> int:
     args = parse_arguments(PARTS)
     if not shutil.which("wrk"):
         print("skipped: no wrk")
         return 0
-    lab.isolate()
-    for part in args.parts:
-        PARTS[part](args)
-    return 0
+    return run_isolated(PARTS, args)
 
 
 if __name__ == "__main__":

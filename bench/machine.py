@@ -25,7 +25,7 @@ from concurrent.futures import ThreadPoolExecutor
 import lab
 import wrk
 from fixture import Client, expect, release_programs, wait_for
-from functions import parse_arguments, timed_ms, verdict
+from functions import parse_arguments, run_isolated, timed_ms, verdict
 from functions_systems import HANDLER, Cluster
 from services import SPRING_HEAP_MB, SPRING_IN_MEMORY, SPRING_PATH, spring_jar, upload
 
@@ -147,10 +147,7 @@ def main() -> int:
         print("skipped: no wrk")
         return 0
     spring_jar()  # while Maven still has a network
-    lab.isolate()
-    for part in args.parts:
-        PARTS[part](args)
-    return 0
+    return run_isolated(PARTS, args)
 
 
 if __name__ == "__main__":

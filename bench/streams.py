@@ -29,7 +29,7 @@ import lab
 from fixture import BIN, SOURCE, Client, same, wait_for
 from fixture.proxies import find_program
 from fixture.streams import TEXT, WebSocket, encode_frame
-from functions import parse_arguments, timed_ms, verdict
+from functions import parse_arguments, run_isolated, timed_ms, verdict
 from functions_systems import Cluster, Server
 from services import maven_build
 
@@ -187,10 +187,7 @@ PARTS = {"bulk": bulk, "latency": latency, "sockets": sockets}
 def main() -> int:
     args = parse_arguments(PARTS)
     maven_build(PROJECT)  # while Maven still has a network
-    lab.isolate()
-    for part in args.parts:
-        PARTS[part](args)
-    return 0
+    return run_isolated(PARTS, args)
 
 
 if __name__ == "__main__":

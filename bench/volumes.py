@@ -35,7 +35,7 @@ from typing import Callable, Iterator
 import lab
 from fixture import SOURCE, Response, expect, read_proc, wait_for
 from fixture.sleep import wait_for_state
-from functions import parse_arguments, timed_ms, verdict
+from functions import parse_arguments, run_isolated, timed_ms, verdict
 from functions_systems import Cluster, Server
 from services import maven_build, upload
 from wake import uncache_images, wake
@@ -276,10 +276,7 @@ def main() -> int:
         raise SystemExit(f"volumes.py: {tempfile.gettempdir()} needs {needed // MB} MB of free "
                          "space; set TMPDIR, or lower --mb and --files")
     sqlite_jar()  # while Maven still has a network
-    lab.isolate()
-    for part in args.parts:
-        PARTS[part](args)
-    return 0
+    return run_isolated(PARTS, args)
 
 
 if __name__ == "__main__":

@@ -30,7 +30,7 @@ import wrk
 from fixture import Response, expect, read_proc, wait_for, with_descendants
 from fixture.jdks import choose_jdks, java_version
 from fixture.sleep import instances, wait_for_state
-from functions import parse_arguments, timed_ms, verdict
+from functions import parse_arguments, run_isolated, timed_ms, verdict
 from functions_systems import Cluster, Server, memory_mb
 from services import SPRING_HEAP_MB, SPRING_IN_MEMORY, SPRING_PATH, spring_jar, upload
 
@@ -230,10 +230,7 @@ def main() -> int:
         print("skipped: no wrk, or not root")
         return 0
     spring_jar()  # while Maven still has a network
-    lab.isolate()
-    for part in args.parts:
-        PARTS[part](args)
-    return 0
+    return run_isolated(PARTS, args)
 
 
 if __name__ == "__main__":
