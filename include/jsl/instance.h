@@ -248,7 +248,8 @@ struct jsl_instance_opts {
 	void (*on_awake)(void *arg);
 	/**
 	 * Not 0: the start tests a new deployment, so a server that stays idle on another
-	 * port fails early, unless start_ms is above its default.
+	 * port fails early, unless start_ms is above its default. A server with a volume
+	 * and without a health path is then ready when it is idle, or after two seconds.
 	 */
 	uint64_t is_candidate;
 	/**

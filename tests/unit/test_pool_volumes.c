@@ -43,11 +43,11 @@ static struct jvm *claim(uint64_t number)
 	return NULL;
 }
 
-static struct jvm *mount(struct jvm *j, bool has_health_path)
+static struct jvm *mount(struct jvm *j)
 {
 	j->computes_at = w.now;
 	j->ready_at = w.now + START_MS;
-	jsl_pool_mounted(w.pool, now_us(), j->instance, has_health_path);
+	jsl_pool_mounted(w.pool, now_us(), j->instance);
 	pass(START_MS);
 	return j;
 }
@@ -67,7 +67,7 @@ static void yield(const struct jvm *j)
 static struct jvm *serve(uint64_t number)
 {
 	const struct call *c = call(number, 1);
-	struct jvm *j = mount(claim(number), false);
+	struct jvm *j = mount(claim(number));
 
 	admit(j);
 	ck_assert_int_eq(finish(c), ANSWERED);
@@ -110,7 +110,7 @@ START_TEST(held_calls_move_to_the_new_version_in_their_order)
 	first = call(1, 1);
 	pass(100);
 	second = call(1, 1);
-	(void)mount(candidate, false);
+	(void)mount(candidate);
 	commit_version_2();
 	third = call(2, 1);
 	pass(1000);
@@ -138,7 +138,7 @@ START_TEST(held_calls_stay_with_the_old_version_after_an_abort)
 	pass(END_MS);
 	old = claim(1);
 	jsl_pool_abort(w.pool, jsl_pool_candidate_number(2));
-	admit(mount(old, false));
+	admit(mount(old));
 	ck_assert_int_eq(finish(c), ANSWERED);
 	ck_assert_uint_eq(c->pooled.number, 1);
 }
@@ -154,7 +154,7 @@ START_TEST(a_late_call_of_the_replaced_version_starts_the_newest)
 	pass(1000);
 	c = call(1, 1);
 	ck_assert_int_eq(c->outcome, WAITS);
-	admit(mount(claim(2), false));
+	admit(mount(claim(2)));
 	ck_assert_int_eq(finish(c), ANSWERED);
 	ck_assert_uint_eq(w.versions[1].starts, 1);
 }
@@ -169,14 +169,12 @@ START_TEST(a_call_is_refused_if_no_version_may_run)
 }
 END_TEST
 
-START_TEST(a_health_path_replaces_the_probation_of_a_server)
+START_TEST(a_server_with_a_volume_has_no_probation)
 {
-	for (int has_health_path = 0; has_health_path <= 1; has_health_path++) {
-		begin_volume();
-		SETTINGS(2).server = true;
-		(void)mount(offer_version_2(), has_health_path);
-		ck_assert_uint_eq(w.versions[2].report.ready, has_health_path);
-	}
+	begin_volume();
+	SETTINGS(2).server = true;
+	(void)mount(offer_version_2());
+	ck_assert_uint_eq(w.versions[2].report.ready, 1);
 }
 END_TEST
 
@@ -205,7 +203,7 @@ START_TEST(the_wait_for_a_volume_is_no_part_of_the_start_time)
 	(void)call(1, 1);
 	j = claim(1);
 	pass(20000);
-	(void)mount(j, false);
+	(void)mount(j);
 	ck_assert_uint_eq(jsl_pool_room(w.pool, 1).startup_ms, START_MS);
 }
 END_TEST
@@ -218,7 +216,7 @@ START_TEST(a_call_waits_for_an_admission_as_for_a_start)
 	w.wait_ms = 1000;
 	SETTINGS(1).start_ms = 2000;
 	c = call(1, 1);
-	(void)mount(claim(1), false);
+	(void)mount(claim(1));
 	pass(2000);
 	ck_assert_int_eq(c->outcome, WAITS);
 	ck_assert_int_eq(finish(c), JSL_POOL_WAITED);
@@ -233,7 +231,7 @@ START_TEST(a_withheld_instance_is_not_idle)
 	begin_volume();
 	SETTINGS(1).idle_ms = 100;
 	c = call(1, 1);
-	j = mount(claim(1), false);
+	j = mount(claim(1));
 	pass(1000);
 	ck_assert_uint_eq(STOPS(1, IDLE), 0);
 	admit(j);
@@ -329,7 +327,7 @@ SUITE_MAIN("pool_volumes", held_calls_move_to_the_new_version_in_their_order,
 	   held_calls_stay_with_the_old_version_after_an_abort,
 	   a_late_call_of_the_replaced_version_starts_the_newest,
 	   a_call_is_refused_if_no_version_may_run,
-	   a_health_path_replaces_the_probation_of_a_server,
+	   a_server_with_a_volume_has_no_probation,
 	   a_start_that_waits_for_its_volume_needs_no_core,
 	   the_wait_for_a_volume_is_no_part_of_the_start_time,
 	   a_call_waits_for_an_admission_as_for_a_start, a_withheld_instance_is_not_idle,

@@ -687,6 +687,8 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 	err = jsl_runner__job_limit_start(i->job, i->opts.start_ms);
 	if (err == 0 && i->opts.is_candidate != 0)
 		err = jsl_runner__frame_put_text(i->job->program, JSL_TAG_CANDIDATE, "");
+	if (err == 0 && i->opts.is_candidate != 0 && i->job->volume != NULL)
+		err = jsl_runner__frame_put_text(i->job->program, JSL_TAG_SETTLES, "");
 	if (err != 0)
 		return err;
 	return jsl_runner__job_put_number(i->job, JSL_TAG_CONCURRENCY,

@@ -222,6 +222,7 @@ enum jsl_runner__tag {
 	JSL_TAG_ENDLESS = 92, /* empty */
 	JSL_TAG_CANDIDATE = 93, /* empty: see jsl_instance_opts.is_candidate */
 	JSL_TAG_VOLUME = 94,	/* its path below the working directory */
+	JSL_TAG_SETTLES = 95,	/* empty: a server is ready when its start has ended */
 };
 
 enum jsl_runner__call_flag {

@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 /** A server that appends lines to files in data/. ledger_function.py describes its usage. */
 public class Ledger {
 	private static final Path DATA = Path.of("data");
+	private static final long LATE_MS = 1000; // half of the time that jsl waits at most
 
 	public static void main(String[] args) throws Exception {
 		Files.createDirectories(DATA);
@@ -27,8 +28,24 @@ public class Ledger {
 		server.setExecutor(Executors.newCachedThreadPool());
 		server.start();
 		if (List.of(args).contains("late")) {
-			Thread.sleep(500);
+			Thread.sleep(LATE_MS);
 			migrate(List.of("damage"));
+		}
+		if (List.of(args).contains("background")) {
+			new Thread(Ledger::migrateInBackground).start();
+		}
+	}
+
+	/** This thread is in native code nearly all the time, as it would be in a database. */
+	private static void migrateInBackground() {
+		long endNs = System.nanoTime() + LATE_MS * 1_000_000;
+		try {
+			while (System.nanoTime() < endNs) {
+				append("migration", "step");
+			}
+			migrate(List.of("damage"));
+		} catch (Exception e) {
+			throw new IllegalStateException(e);
 		}
 	}
 

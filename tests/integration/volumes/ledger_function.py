@@ -3,8 +3,8 @@
 
 The server's first argument is its label. With `damage` or the variable DAMAGE, its start overwrites
 the rows, and then exits or, with `hang`, waits. With `late`, it does so when it is already
-listening. It calls each argument that is a URL, and notes the status in the file `calls`. Its
-shutdown hook notes its label in the file `hooks`.
+listening, and with `background` after main() has returned. It calls each argument that is a URL,
+and notes the status in the file `calls`. Its shutdown hook notes its label in the file `hooks`.
 
     /add?ROW     appends a line to the file `rows`, and syncs it
     /fill?KB     writes a file of this size

@@ -98,9 +98,10 @@ class Releases(unittest.TestCase):
 
     def test_without_a_health_path_a_migration_may_fail_after_the_port_is_open(self) -> None:
         slow = self.ledger("slow")
-        refusal = slow.try_release("bad", "late", health_path="none")
-        self.assertEqual(refusal.status, 422, refusal.text)
-        self.assertEqual(slow.lines(), ["first"])
+        for when in "late", "background":
+            refusal = slow.try_release("bad", when, health_path="none")
+            self.assertEqual(refusal.status, 422, f"{when}: {refusal.text}")
+            self.assertEqual(slow.lines(), ["first"])
 
     def test_a_call_of_the_starting_function_itself_fails_at_once(self) -> None:
         loop = self.ledger("loop")

@@ -51,7 +51,7 @@ static void grant(struct instance *i, uint32_t dir)
 	i->dir = dir;
 	i->mounted_us = w.now_us;
 	rules_mount(i);
-	jsl_pool_mounted(w.worker.pool, w.now_us, i->pooled, w.cores > 1);
+	jsl_pool_mounted(w.worker.pool, w.now_us, i->pooled);
 	instance_poke(i);
 }
 

@@ -25,6 +25,7 @@ public final class Deployment {
 	public long startByNs; /* the System.nanoTime() at which the startup timeout expires */
 	public String probeTarget; /* null: a server is ready when its port is open */
 	public boolean isCandidate; /* the start tests a new deployment */
+	public boolean settles; /* without a health path, a server's start must end first (V4) */
 	public int healthPort; /* 0: the server's port */
 	public boolean hasRemoteClients; /* false: a server sees every call as local */
 
@@ -61,6 +62,9 @@ public final class Deployment {
 			break;
 		case Frame.CANDIDATE:
 			isCandidate = true;
+			break;
+		case Frame.SETTLES:
+			settles = true;
 			break;
 		case Frame.HEALTH_PORT:
 			healthPort = Frame.u32(value);

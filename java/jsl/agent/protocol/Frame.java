@@ -139,6 +139,7 @@ public final class Frame {
 	public static final int ENDLESS = 92; /* empty: the response is an event stream */
 	static final int CANDIDATE = 93; /* empty: the start tests a new deployment */
 	public static final int VOLUME = 94; /* its path below the working directory */
+	static final int SETTLES = 95; /* empty: a server is ready only when its start has ended */
 
 	/* flags of CALL */
 	public static final int CALL_MAY_STREAM = 1; /* event streams and large responses */

@@ -5,13 +5,16 @@ import java.util.Map;
 import jsl.agent.program.MainThread;
 
 /**
- * Tells a server that has started on the wrong port from a server that is still starting (W13). It
- * counts samples of the threads instead of time, so a suspended or starved start is not idle.
+ * Tells a server that has started, perhaps on the wrong port, from one that is still starting (W13).
+ * It counts samples of the threads instead of time, so a suspended or starved start is not idle.
  */
 final class Idleness {
 	private static final long SAMPLE_NS = 250_000_000;
 	private static final int IDLE_SAMPLES = 8;
 	private static final int FINISHED_SAMPLES = 40;
+	/** Native methods of the JDK and of Netty that wait for a client, a task or a timer. */
+	private static final String[] WAITING_METHODS =
+		{"accept", "epollWait", "park", "sleep", "takeVirtualThread", "wait"};
 
 	private long sampledNs = System.nanoTime();
 	private int idle; /* consecutive samples in which no thread was computing */
@@ -38,6 +41,32 @@ final class Idleness {
 
 	boolean hasFinishedStarting() {
 		return finished >= FINISHED_SAMPLES;
+	}
+
+	/**
+	 * True if the server only waits for clients at this moment (V4). Unlike sample(), this counts
+	 * native code and I/O as work, because a migration spends most of its time there.
+	 */
+	static boolean isAtRest() {
+		for (Map.Entry<Thread, StackTraceElement[]> e : Thread.getAllStackTraces().entrySet()) {
+			if (e.getKey() == Thread.currentThread() || e.getValue().length == 0)
+				continue;
+			if (isAtWork(e.getKey(), e.getValue()[0]))
+				return false;
+		}
+		return !Sockets.hasOpenConnection();
+	}
+
+	private static boolean isAtWork(Thread thread, StackTraceElement top) {
+		String method = top.getMethodName();
+
+		if (!top.isNativeMethod() || willContinue(thread, method) ||
+				method.startsWith("waitForProcess"))
+			return true;
+		for (String prefix : WAITING_METHODS)
+			if (method.startsWith(prefix))
+				return false;
+		return true;
 	}
 
 	private void judge(Thread thread, StackTraceElement top) {

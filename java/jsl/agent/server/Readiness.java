@@ -28,6 +28,7 @@ public final class Readiness {
 	private static final int POLLS_PER_LOOK = 50; /* for other ports, which costs more */
 	private static final int POLLS_PER_PROBE = 10; /* the server may log each failed probe */
 	private static final long SURVIVAL_NS = 2_000_000_000;
+	private static final int REST_SAMPLES = 3;
 	private static final int DEFAULT_START_MS = 60_000;
 	private static final int NOT_FOUND = 404;
 
@@ -38,6 +39,7 @@ public final class Readiness {
 	private final int healthPort; /* 0: the server's port */
 	private final Idleness idleness = new Idleness();
 	private final boolean mayFailEarly;
+	private final boolean settles;
 	private final long startByNs;
 	private final long beganNs = System.nanoTime();
 	private Probe healthProbe; /* null: no health path, or the port is not open yet */
@@ -50,6 +52,7 @@ public final class Readiness {
 		target = deployment.probeTarget;
 		healthPort = deployment.healthPort;
 		mayFailEarly = deployment.isCandidate && deployment.startMs <= DEFAULT_START_MS;
+		settles = deployment.settles;
 		startByNs = deployment.startByNs;
 	}
 
@@ -62,11 +65,15 @@ public final class Readiness {
 	InetSocketAddress await() throws IOException, NoHandler {
 		InetSocketAddress address = awaitPort();
 
-		if (Probe.ANY.equals(target))
-			return awaitReaction(address);
-		if (target != null)
-			awaitSuccess(healthPort != 0 ? awaitHealthPort() : address);
-		report(0, 0, Probe.NONE);
+		if (Probe.ANY.equals(target)) {
+			address = awaitReaction(address);
+		} else {
+			if (target != null)
+				awaitSuccess(healthPort != 0 ? awaitHealthPort() : address);
+			report(0, 0, Probe.NONE);
+		}
+		if (settles && healthProbe == null)
+			awaitRest();
 		return address;
 	}
 
@@ -87,7 +94,27 @@ public final class Readiness {
 	/** Give a probed server time to fail in the rest of its start, within the startup timeout. */
 	public void awaitSurvival() {
 		if (target != null)
-			Threads.pause(Math.min(SURVIVAL_NS, (startByNs - System.nanoTime()) / 2));
+			Threads.pause(survivalNs());
+	}
+
+	private long survivalNs() {
+		return Math.min(SURVIVAL_NS, (startByNs - System.nanoTime()) / 2);
+	}
+
+	/**
+	 * Like awaitSurvival(), but calls are held meanwhile, so it returns when the start has ended.
+	 * One sample could miss a task that is on its way from one thread to another.
+	 */
+	private void awaitRest() {
+		long endNs = System.nanoTime() + survivalNs();
+		int quiet = 0;
+
+		while (endNs - System.nanoTime() > 0) {
+			quiet = Idleness.isAtRest() ? quiet + 1 : 0;
+			if (quiet == REST_SAMPLES)
+				return;
+			Threads.pause(quiet > 0 ? POLL_NS : pollNs());
+		}
 	}
 
 	/** A server may well open other ports before its own. */

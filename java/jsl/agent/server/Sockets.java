@@ -30,6 +30,7 @@ final class Sockets {
 	private static final int STATE = 3;
 	private static final int QUEUES = 4;
 	private static final int INODE = 9;
+	private static final String ESTABLISHED = "01";
 	private static final String LISTEN = "0A";
 
 	private Sockets() {
@@ -50,6 +51,13 @@ final class Sockets {
 	static boolean hasConnection() {
 		for (String[] row : rows())
 			if (!row[STATE].equals(LISTEN))
+				return true;
+		return false;
+	}
+
+	static boolean hasOpenConnection() {
+		for (String[] row : rows())
+			if (row[STATE].equals(ESTABLISHED))
 				return true;
 		return false;
 	}

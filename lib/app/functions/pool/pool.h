@@ -410,10 +410,9 @@ bool jsl_pool_is_transferring(const struct jsl_pool *p, uint64_t now_us,
 void jsl_pool_await_volume(struct jsl_pool *p, struct jsl_pool_instance *i);
 /**
  * The starting @i has got its volume, and takes no call before jsl_pool_admit(). Calls
- * are held meanwhile, so a server that @has_health_path need not survive for some time.
+ * are held meanwhile, so it has no probation: the runner waits until its start has ended.
  */
-void jsl_pool_mounted(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
-		      bool has_health_path);
+void jsl_pool_mounted(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
 void jsl_pool_admit(struct jsl_pool *p, struct jsl_pool_instance *i);
 /** @i has to stop soon, because its volume is needed or cannot be used. */
 void jsl_pool_yield_volume(struct jsl_pool *p, uint64_t now_us,

@@ -10,7 +10,6 @@
 #include "app/peer/host/host_int.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
-#include "base/spec.h"
 
 #define instance_of(c) jsl_container_of(c, struct host_instance, volume.claim)
 
@@ -22,8 +21,7 @@ static void on_grant(struct peer_claim *c)
 
 	i->volume.is_mounted = true;
 	i->started_us = jsl_now_us();
-	jsl_pool_mounted(i->host->pool, i->started_us, i->pooled,
-			 jsl_spec__has_health_path(i->volume.spec));
+	jsl_pool_mounted(i->host->pool, i->started_us, i->pooled);
 	host__note_activity(i->host, i->started_us);
 }
 

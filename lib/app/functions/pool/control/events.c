@@ -34,7 +34,7 @@ static bool must_survive(const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
 
-	return v->settings.server && !i->skips_probation && JSL_RULE(W14_SURVIVE) &&
+	return v->settings.server && v->settings.volume == 0 && JSL_RULE(W14_SURVIVE) &&
 	       (i->role == POOL_CANDIDATE ||
 		(v->in_condition[POOL_OUTDATED] > 0 && v->in_condition[POOL_GOOD] == 0));
 }

@@ -23,11 +23,9 @@ void jsl_pool_await_volume(struct jsl_pool *p, struct jsl_pool_instance *i)
 	pool_plan_at(p, 0);
 }
 
-void jsl_pool_mounted(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
-		      bool has_health_path)
+void jsl_pool_mounted(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
 {
 	i->is_withheld = true;
-	i->skips_probation = has_health_path;
 	i->start.is_waiting = false;
 	i->start.window_us = now_us;
 	i->start.paused_us += pool_age(now_us, i);

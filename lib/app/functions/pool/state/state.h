@@ -116,10 +116,10 @@ struct jsl_pool_instance {
 	bool replaced; /* its version was current, and is no longer */
 	bool measured; /* `bytes` is no longer the reservation of its start */
 	bool unhealthy, has_recovered, degraded;
-	bool is_held; /* W15: it stays beyond its idle time, and gets no successor */
-	bool is_withheld, skips_probation; /* see jsl_pool_mounted() */
-	uint32_t running;		   /* calls that have a slot */
-	uint64_t calls;			   /* that have ended */
+	bool is_held;	  /* W15: it stays beyond its idle time, and gets no successor */
+	bool is_withheld; /* see jsl_pool_mounted() */
+	uint32_t running; /* calls that have a slot */
+	uint64_t calls;	  /* that have ended */
 	uint64_t revision;
 	struct pool_start start;
 	uint64_t started_us, used_us;
