@@ -40,8 +40,8 @@ static void check_failure(const struct jsl_runner__report *r)
 	static const struct jsl_limits limits = JSL_LIMITS_INIT;
 	struct jsl_runner__result res = {0};
 
-	MUST(jsl_runner__result_call_failed(&res, r->outcome, r->message, "", &limits) ==
-	     0);
+	MUST(jsl_runner__result_call_failed(&res, r->outcome, r->message, "", &limits,
+					    false) == 0);
 	MUST(res.value.status != JSL_STATUS_OK && strchr(res.message, '\n') == NULL);
 	jsl_runner__result_deinit(&res);
 }

@@ -140,6 +140,10 @@ START_TEST(a_full_disk_is_told_by_what_it_is_full_of)
 	check(&f, JSL_STATUS_DISK_LIMIT, "Disk limit exceeded: 16 MB");
 	f.jvm.used.inodes_left = 0;
 	check(&f, JSL_STATUS_DISK_LIMIT, "Disk limit exceeded: 1000 inodes");
+	f.has_volume = true;
+	check(&f, JSL_STATUS_DISK_LIMIT,
+	      "Disk limit exceeded: 16 MB or 1000 inodes of temporary files, or the disk "
+	      "with the volume is full");
 }
 END_TEST
 

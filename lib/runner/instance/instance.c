@@ -86,7 +86,7 @@ static void take_failure(struct jsl_instance *i, struct jsl_runner__call *call,
 	jsl_runner__diagnose_text(i->job, report->text);
 	memcpy(denied, i->gauges->denied_last, sizeof(denied) - 1);
 	if (jsl_runner__result_call_failed(&res, report->outcome, report->message, denied,
-					   &i->job->limits) == 0)
+					   &i->job->limits, i->job->volume != NULL) == 0)
 		held = hold((struct jsl_bytes){res.message, strlen(res.message)},
 			    (struct jsl_bytes){report->text.data,
 					       jsl_utf8_cut(report->text, TRACE_MAX)});

@@ -80,8 +80,12 @@ static struct limit limit_of(const struct jsl_runner_job *job, unsigned int topi
 	const struct jsl_runner__profile *p = &job->attempt.vm->profile;
 	const struct jsl_limits *l = &job->limits;
 	const struct limit all[] = {
-		[JSL_BOX_LIMIT_DISK] = {l->disk_mb, "MB of temporary disk",
-					"raise it with --disk-mb"},
+		[JSL_BOX_LIMIT_DISK] =
+			{l->disk_mb, "MB of temporary disk",
+			 job->volume == NULL
+				 ? "raise it with --disk-mb"
+				 : "raise it with --disk-mb. If the file is on the "
+				   "volume, the worker's disk is full instead"},
 		[JSL_BOX_LIMIT_INODES] = {l->inodes, "temporary files",
 					  "the operator can raise functions { inodes }"},
 		[JSL_BOX_LIMIT_THREADS] = {l->processes, "threads",

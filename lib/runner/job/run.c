@@ -44,6 +44,7 @@ int jsl_runner__run_begin(struct jsl_runner_job *job, struct jsl_runner__pooled 
 	facts->entry = job->takes_calls ? JSL_ENTRY_RUN_STRING : JSL_ENTRY_NONE;
 	facts->health_path = job->health_path;
 	facts->runs_tests = job->junit;
+	facts->has_volume = job->volume != NULL;
 	facts->owes_answer = job->takes_calls && !job->try_start;
 	return load(job, jvm->vm, job->type->frame);
 }

@@ -184,10 +184,23 @@ int jsl_runner__result_disk_full(struct jsl_runner__result *res,
 }
 
 /** /tmp is full, either of bytes or of files. */
+/** The JVM's error does not say which of the two file systems was full. */
+static int set_either_disk_full(struct jsl_runner__result *res,
+				const struct jsl_limits *limits)
+{
+	return jsl_runner__result_set(
+		res, JSL_STATUS_DISK_LIMIT,
+		"Disk limit exceeded: %u MB or %u inodes of temporary "
+		"files, or the disk with the volume is full",
+		limits->disk_mb, limits->inodes);
+}
+
 static int set_disk_full(struct jsl_runner__result *res,
 			 const struct jsl_runner__facts *f,
 			 const struct jsl_limits *limits)
 {
+	if (f->has_volume)
+		return set_either_disk_full(res, limits);
 	if (f->jvm.used.inodes_left == 0)
 		return jsl_runner__result_set(res, JSL_STATUS_DISK_LIMIT,
 					      "Disk limit exceeded: %u inodes",
@@ -569,10 +582,12 @@ int jsl_runner__result_instance_ended(struct jsl_runner__result *res,
 int jsl_runner__result_call_failed(struct jsl_runner__result *res,
 				   enum jsl_runner__run_outcome outcome,
 				   struct jsl_bytes cause, const char *denied,
-				   const struct jsl_limits *limits)
+				   const struct jsl_limits *limits, bool has_volume)
 {
 	struct jsl_runner__facts f = {.outcome = outcome};
 
+	if (outcome == JSL_RUN_DISK_FULL && has_volume)
+		return set_either_disk_full(res, limits);
 	if (outcome == JSL_RUN_DISK_FULL) /* only the end of a box tells which it was */
 		return jsl_runner__result_set(res, JSL_STATUS_DISK_LIMIT,
 					      "Disk limit exceeded: %u MB or %u inodes",

@@ -32,11 +32,12 @@ enum jsl_runner__delay {
 /** How a JVM ended, and what its agent reported before. */
 struct jsl_runner__facts {
 	struct jsl_runner__vm_exit jvm;
-	bool entered;		 /* the program was entered, through @entry */
-	bool ended;		 /* … and the agent reported @outcome */
-	bool threw;		 /* … which is RETURNED, although a void run() threw */
-	bool owes_answer;	 /* it is a handler that gets a call */
-	bool runs_tests;	 /* of JUnit */
+	bool entered;	  /* the program was entered, through @entry */
+	bool ended;	  /* … and the agent reported @outcome */
+	bool threw;	  /* … which is RETURNED, although a void run() threw */
+	bool owes_answer; /* it is a handler that gets a call */
+	bool runs_tests;  /* of JUnit */
+	bool has_volume;
 	uint32_t awaited_port;	 /* it is a server that is not ready there; else 0 */
 	uint32_t other_port;	 /* … and listens on this one; 0: none */
 	uint32_t probe;		 /* … and its last probe had this result */
@@ -104,7 +105,7 @@ int jsl_runner__result_instance_ended(struct jsl_runner__result *res,
 int jsl_runner__result_call_failed(struct jsl_runner__result *res,
 				   enum jsl_runner__run_outcome outcome,
 				   struct jsl_bytes cause, const char *denied,
-				   const struct jsl_limits *limits);
+				   const struct jsl_limits *limits, bool has_volume);
 
 /**
  * Complete the result of a program by the account @o of its output, which must live as

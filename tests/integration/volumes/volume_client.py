@@ -3,16 +3,15 @@
 # test-tags: ci
 """The commands of jsl-client for volumes, on a real cluster."""
 
-import io
 import json
 import os
 import random
 import subprocess
-import tarfile
 import unittest
 from pathlib import Path
 
 from fixture import BIN, Cluster, wait_for
+from tar_bytes import pack, unpack
 
 HANDLER = """import com.sun.net.httpserver.*;
 import java.nio.file.*;
@@ -47,20 +46,8 @@ def append(text: str = "") -> str:
     return api.ok("POST", "/fn/notes", text).text
 
 
-def pack(**files: bytes) -> bytes:
-    data = io.BytesIO()
-    with tarfile.open(fileobj=data, mode="w") as archive:
-        for name, content in files.items():
-            member = tarfile.TarInfo(name)
-            member.size = len(content)
-            archive.addfile(member, io.BytesIO(content))
-    return data.getvalue()
-
-
 def note_in(archive: bytes, mode: str = "r:") -> bytes:
-    with tarfile.open(fileobj=io.BytesIO(archive), mode=mode) as files:
-        member, = (member for member in files if Path(member.name) == Path("note"))
-        return (files.extractfile(member) or io.BytesIO()).read()
+    return unpack(archive, mode)["note"]
 
 
 class Client(unittest.TestCase):

@@ -3,9 +3,7 @@
 # test-tags: ci
 """V4, V5: a volume keeps its data through releases, failures and its size limit."""
 
-import io
 import itertools
-import tarfile
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -13,18 +11,14 @@ from concurrent.futures import ThreadPoolExecutor
 from fixture import CONNECTION_ERRORS, Cluster, read_events, wait_for
 from fixture.sleep import wait_for_state
 from ledger_function import Ledger
+from tar_bytes import unpack
 
 cluster = Cluster().start()
 api = cluster.gateway.client
 
 
 def exported_rows(name: str, query: str = "") -> list[str]:
-    archive = api.ok("GET", f"/volumes/{name}/export{query}").body
-    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-        member = next(member for member in tar if member.name.endswith("rows"))
-        file = tar.extractfile(member)
-        assert file is not None
-        return file.read().decode().split()
+    return unpack(api.ok("GET", f"/volumes/{name}/export{query}").body)["rows"].decode().split()
 
 
 class Releases(unittest.TestCase):
@@ -114,7 +108,8 @@ class Releases(unittest.TestCase):
         pile.await_warning("volume_full", "more than 80 %")
         pile.text("fill?1100")
         pile.await_log("the volume is full")
-        self.assertEqual(pile.call().status, 503)
+        refusal = pile.call()
+        self.assertEqual((refusal.status, refusal.json["code"]), (503, "volume_unavailable"))
         pile.await_warning("volume_full", "jsl-client volume pile resize")
         labels = f'{{function="pile",volume="{pile.volume()["id"]}"}}'
         self.assertGreater(cluster.peers[0].client.metrics()["jsl_volume_used_bytes" + labels],

@@ -6,10 +6,8 @@
 Uses the routes below /volumes on a real cluster. Each response must fit /openapi.json.
 """
 
-import io
 import random
 import sys
-import tarfile
 import unittest
 from pathlib import Path
 from typing import Any
@@ -18,6 +16,7 @@ sys.path.append(str(Path(__file__).parent.parent / "api"))
 
 from api_client import Client  # noqa: E402
 from fixture import Cluster, wait_for  # noqa: E402
+from tar_bytes import pack, unpack  # noqa: E402
 
 MB = 1 << 20
 VOLUME = "/volumes/notes"
@@ -36,22 +35,6 @@ cluster = Cluster(token="token-of-the-test").start()
 admin = Client(cluster.gateway.http).with_token(cluster.gateway.token)
 ann, bob = (admin.with_new_key(name, hosting=True) for name in ("ann", "bob"))
 caller = cluster.gateway.client
-
-
-def pack(**files: bytes) -> bytes:
-    archive = io.BytesIO()
-    with tarfile.open(fileobj=archive, mode="w") as tar:
-        for name, data in files.items():
-            entry = tarfile.TarInfo(name)
-            entry.size = len(data)
-            tar.addfile(entry, io.BytesIO(data))
-    return archive.getvalue()
-
-
-def unpack(archive: bytes) -> dict[str, bytes]:
-    with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
-        return {Path(entry.name).name: file.read() for entry in tar
-                if (file := tar.extractfile(entry))}
 
 
 def transfer(status: int, method: str, action: str, body: Any = None) -> Any:

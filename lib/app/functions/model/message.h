@@ -84,6 +84,9 @@ enum jsl_answer_kind {
 	JSL_ANSWER_LOST,    /* the worker was lost. Only the router says this. */
 };
 
+/* The status of a FULL answer if the function's volume is full or unusable. */
+#define JSL_ANSWER_NO_VOLUME JSL_STATUS_DISK_LIMIT
+
 enum jsl_refusal {
 	/* All instances are busy, and the part or the cores allow no further one. */
 	JSL_REFUSAL_BUSY = 1,

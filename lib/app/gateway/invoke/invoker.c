@@ -243,6 +243,8 @@ static void on_reply(void *arg, const struct jsl_node_reply *reply)
 		give_up(c, JSL_ANSWER_LOST, "The worker sent no valid answer");
 	} else if (jsl_router_answered(v->router, now_us, &c->routed, &end.answer)) {
 		answered = true;
+		end.no_volume = end.answer.kind == JSL_ANSWER_FULL &&
+				end.answer.result.status == JSL_ANSWER_NO_VOLUME;
 	} else {
 		jsl_blob_unref(c->refusal);
 		c->refusal = jsl_blob_ref(reply->data);

@@ -40,7 +40,7 @@ struct jsl_invocation_end {
 	uint64_t worker; /* the last one that got the call; 0: none */
 	bool repeated;	 /* the call was sent again after a worker was lost (W5) */
 	bool no_leader;	 /* FULL: the call needs a leader, and there is none (W1) */
-	bool no_volume;	 /* FULL: the worker with the volume is unavailable (V2) */
+	bool no_volume;	 /* FULL: the volume or its worker is unavailable (V2) */
 };
 
 typedef void (*jsl_invocation_fn)(void *arg, const struct jsl_invocation_end *end);

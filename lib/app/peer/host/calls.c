@@ -291,6 +291,7 @@ void host__reject(struct host *h, const struct jsl_pool_action *a)
 		host__note_lost_call(h, jsl_now_us(), a->number, a->call->queue_us);
 	if (a->rejection == JSL_POOL_START_FAILED && v->lacks_volume) {
 		answer.kind = JSL_ANSWER_FULL;
+		answer.result.status = JSL_ANSWER_NO_VOLUME;
 		answer.result.message =
 			"the function's volume is full or unavailable: see its log";
 	} else if (a->rejection == JSL_POOL_START_FAILED) {
