@@ -30,7 +30,7 @@ extern "C" {
 
 struct jsl_stream;
 
-/** What a task does with its directory. */
+/** The operation of a task on its directory. */
 enum jsl_volume_task_kind {
 	JSL_VOLUME_MEASURE = 1, /**< Counts its files and bytes. */
 	/** Makes the directory mirror equal to it, and syncs that. */

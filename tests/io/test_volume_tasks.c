@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* test-tags: ci */
-/* The life and the sandbox of a volume task, and the tasks that measure and clear (V5).
- */
+/* The life and the sandbox of a volume task, and the tasks that measure and clear. */
 
 #include "config.h"
 

@@ -51,7 +51,7 @@ struct jsl_arbiter_state {
 
 #define JSL_ARBITER_STATE_INIT ((struct jsl_arbiter_state){.dirs = {0, 1, 2, 3}})
 
-/** What the worker may do with the volume. */
+/** The worker's access to the volume. */
 enum jsl_arbiter_access {
 	JSL_ARBITER_UNKNOWN, /* there is no complete catalog, so claims wait */
 	JSL_ARBITER_OPEN,

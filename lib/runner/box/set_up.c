@@ -321,8 +321,8 @@ exec_java(const struct box_opts *o, char *const *env, int ranges, struct hand_ov
 
 	if (o->server)
 		schedule_in_batches();
-	/* The parent lacks this limit, because a class may be larger. So may a database.
-	 */
+	/* The parent lacks this limit, because a class may be larger. A file on a
+	 * volume may be larger too. */
 	if (o->sandbox && o->volume == NULL &&
 	    !lower_limit(0, RLIMIT_FSIZE, o->disk_bytes, o->disk_bytes))
 		give_up(h, "limits", errno);

@@ -189,8 +189,7 @@ static int check_source(const char *name, const char *file)
 	return CLIENT_EXIT_USAGE;
 }
 
-/* Returns 0, or CLIENT_EXIT_USAGE after a message. The descriptor is given in any case.
- */
+/* Returns 0, or CLIENT_EXIT_USAGE after a message. Both give the descriptor. */
 static int open_source(const char *file, struct client_range *range)
 {
 	struct stat st;

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Volumes as JSON; see volume.h. The state combines the record and the worker's report.
- */
+/* Volumes as JSON; see volume.h. The state combines the record and the report. */
 
 #include "config.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What others learn about the volumes: the report to the leader, problems and metrics. */
+/* The volumes' report to the leader, their problems and their metrics. */
 
 #include "config.h"
 
@@ -93,8 +93,7 @@ static bool is_nearly_full(const struct peer_volume *v, char *text, size_t size)
 		snprintf(text, size,
 			 "has used more than %d %% of its volume of %" PRIu64
 			 " MB, and will be stopped when the volume is full; enlarge it "
-			 "with "
-			 "`jsl-client volume %s resize MB`",
+			 "with `jsl-client volume %s resize MB`",
 			 WARNING_PERCENT, limit_bytes / VOLUME_MB, v->record->name);
 	else if (volumes__free_bytes(v->all) == 0)
 		snprintf(text, size,

@@ -98,8 +98,7 @@ static void begin(struct peer_volume *v, const struct jsl_node_request *request,
 	} else {
 		refuse(v->all, request->id, CODE(BUSY),
 		       "another export or import of the volume is running; try again "
-		       "when "
-		       "it has finished");
+		       "when it has finished");
 	}
 }
 

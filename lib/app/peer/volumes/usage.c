@@ -111,8 +111,7 @@ void peer_volumes_sample(struct peer_volumes *all, uint64_t now_us)
 	}
 }
 
-/* Live directories come first, and then the volume that has waited for the longest time.
- */
+/* Live directories come first, and then the volume that has waited longest. */
 static struct peer_volume *choose(const struct peer_volumes *all, uint32_t *ret_dir)
 {
 	struct peer_volume *next = NULL;

@@ -61,8 +61,7 @@ struct peer_volumes *peer_volumes_new(struct daemon_node *owner, const char *dat
 void peer_volumes_start(struct peer_volumes *all, struct jsl_store *store,
 			struct jsl_runner *runner,
 			const struct peer_volumes_callbacks *callbacks, void *arg);
-/** All claims must have been dropped. Call it before the runner is freed. NULL is fine.
- */
+/** Call this after the last claim is dropped, and before the runner is freed. */
 void peer_volumes_free(struct peer_volumes *all);
 
 /* ---- instances ---- */

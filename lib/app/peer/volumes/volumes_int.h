@@ -143,7 +143,7 @@ void volume__finish_transfer(struct peer_volume *v, const struct jsl_arbiter_act
 uint64_t volumes__free_bytes(const struct peer_volumes *all);
 /** Each start may write a little into the reserve, so none is allowed at its half. */
 bool volumes__disk_is_full(const struct peer_volumes *all);
-/** What counts against the size of @v, as far as it is known. */
+/** The bytes that count against the size of @v, as far as they are known. */
 uint64_t volume__used_bytes(const struct peer_volume *v);
 /** The size of @v, which a candidate may be about to raise. */
 uint64_t volume__limit_bytes(const struct peer_volume *v);

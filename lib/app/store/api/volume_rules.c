@@ -100,9 +100,8 @@ static bool check_owner(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse(
 			s, w, CONFLICT,
 			"the name %s has a volume with the data of %s%s; deploy with "
-			"that "
-			"owner or with the owner %s (--owner), and transfer the function "
-			"afterwards, or delete the volume first",
+			"that owner or with the owner %s (--owner), and transfer the "
+			"function afterwards, or delete the volume first",
 			name,
 			jsl_state_is_admin(holder)     ? JSL_STORE_ADMIN_NAME
 			: jsl_state_is_revoked(holder) ? "the deleted API key "

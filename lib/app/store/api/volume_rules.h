@@ -23,8 +23,7 @@ bool jsl_store__check_volume(struct jsl_store *s, struct jsl_store_waiter *w,
 bool jsl_store__check_volume_size(struct jsl_store *s, struct jsl_store_waiter *w,
 				  const Store__Volume *now, const Store__Volume *next);
 
-/** Checks a job, a call or a trial with the request @r and @function, which may be NULL.
- */
+/** Checks a job, a call or a trial with the request @r. @function may be NULL. */
 bool jsl_store__check_run_without_volume(struct jsl_store *s, struct jsl_store_waiter *w,
 					 const Store__Request *r,
 					 const struct jsl_state_version *function);

@@ -374,8 +374,7 @@ static void adopt(struct jsl_store *s, struct jsl_store_waiter *w, Store__Volume
 		claim(s, w, v);
 }
 
-/* The owner on the disk does not count: another history may give its number to any key.
- */
+/* The owner on the disk is ignored: in another history, any key may have its number. */
 void jsl_store__serve_adopt_volume(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const char *key_name = w->rpc->key_name;

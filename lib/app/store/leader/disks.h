@@ -3,7 +3,7 @@
 #define JSL_STORE_LEADER_DISKS_H
 
 /*
- * What the connected workers report about their disks for volumes (V1). Nothing of it is
+ * The reports of the connected workers about their disks for volumes (V1). They are not
  * stored. A report ends with the link of its worker.
  */
 

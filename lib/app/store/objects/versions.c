@@ -624,8 +624,7 @@ static uint64_t total_cost(const struct jsl_state *st)
 	return bytes;
 }
 
-/* The function_bytes of an owner include the settings of its functions, and its volumes.
- */
+/* The function_bytes of an owner include its functions' settings and its volumes. */
 static void check(const struct jsl_state *st)
 {
 	uint64_t charges = jsl_settings_kind.cost(st) + jsl_volume_kind.cost(st);

@@ -91,8 +91,7 @@ static void describe_revision(Store__Endpoint *e, const struct jsl_state_version
 	e->rollout = v->meta->rollout;
 }
 
-/* V2. Without `hosting` the function stops, because it must never run without its data.
- */
+/* V2. Without `hosting` the function stops, because it must not run without its data. */
 static void describe_volume(Store__Endpoint *e, const Store__Volume *volume)
 {
 	if (volume == NULL)

@@ -57,7 +57,7 @@ bool jsl_state_volume_exceeds_quota(const struct jsl_state *st,
 				    const Store__Volume *next);
 
 /**
- * What keeps a function from having the volume @next. The function has @settings, and
+ * The reason why a function cannot have the volume @next. The function has @settings, and
  * @code as its newest version. A NULL @code is not checked.
  */
 enum jsl_volume_obstacle jsl_state_volume_obstacle(const struct jsl_state *st,

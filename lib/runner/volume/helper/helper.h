@@ -40,7 +40,7 @@ void run_in_parallel(size_t n, void (*fn)(void *arg, size_t i), void *arg);
 
 /* reply.c */
 
-/** What the task reports if it succeeds. */
+/** The reply of a task that succeeds. */
 extern struct jsl_volume_reply outcome;
 
 __attribute__((noreturn)) void finish(void);
@@ -207,7 +207,7 @@ void index_commit(const int dirs[JSL_VOLUME_DIRS]);
 
 /* measure.c */
 
-/** What the inode @st adds to jsl_volume_result.bytes. */
+/** The bytes that the inode @st adds to jsl_volume_result.bytes. */
 uint64_t cost_of(const struct stat *st);
 
 /** Add an inode to the outcome. The top directory counts only as far as it has grown. */

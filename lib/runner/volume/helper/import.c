@@ -24,7 +24,7 @@
 
 enum { WINDOW_BYTES = 8 << 20, IMPLICIT_MODE = 0755 };
 
-/** What a directory gets when all its entries have been created. */
+/** The attributes that a directory gets after its last entry. */
 struct dir_attributes {
 	struct jsl_map_node node;
 	mode_t mode;
@@ -285,8 +285,7 @@ static void make_leaf(int dir, const char *name)
 	recount(0, cost_of_entry(dir, name));
 }
 
-/** If the target is a symbolic link, the new name is that link, and does not follow it.
- */
+/** If the target is a symbolic link, the new name refers to that link itself. */
 static void make_hard_link(int dir, const char *name)
 {
 	jsl_autoclose int target_dir = -1;

@@ -460,8 +460,7 @@ static void run_first_pass(void)
 	run_pass();
 	jsl_map_free_all(&m.first_names);
 	jsl_map_free_all(&m.taken);
-	/* What the final pass patches has a new stamp, so the index can be written now.
-	 */
+	/* Files that the final pass patches get new stamps, so the index stays true. */
 	index_write(m.dirs);
 	wait_for_tick();
 	sync_file_system(m.dirs[JSL_VOLUME_DIR_MIRROR]);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * What jsl-volume tells the runner. It ends with _exit(), because other threads may be
- * running.
+ * The replies of jsl-volume to the runner. It ends with _exit(), because other threads
+ * may be running.
  */
 
 #include "config.h"

@@ -27,8 +27,7 @@ size_t path_push(const char *name)
 	if (depth == DEPTH_MAX || len + strlen(name) + 2 > sizeof(path))
 		fail(-ENAMETOOLONG,
 		     "the directory %s is nested too deeply; a path may have %d names "
-		     "and "
-		     "%d bytes",
+		     "and %d bytes",
 		     quoted(path), DEPTH_MAX, PATH_MAX - 1);
 	if (len > 0)
 		strcat(path + len, "/");

@@ -3,7 +3,7 @@
 #define JSL_RUNNER_VOLUME_PROTO_H
 
 /*
- * What the runner and jsl-volume exchange over a SOCK_SEQPACKET socket. The runner sends
+ * The messages of the runner and jsl-volume on a SOCK_SEQPACKET socket. The runner sends
  * one request. jsl-volume sends a reply for each step of a mirror task, and one at its
  * end. After JSL_VOLUME_BARRIER and JSL_VOLUME_QUIET it waits for a message of one byte.
  */

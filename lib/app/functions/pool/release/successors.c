@@ -24,8 +24,7 @@ static bool is_worth_replacing(const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
 
-	/* V2. An unhealthy instance may recover, whereas the next one may not even start.
-	 */
+	/* V2. An unhealthy instance may recover, and the next one may not start. */
 	if (v->settings.volume != 0 && i->revision == v->revision)
 		return false;
 	return i->state == POOL_SERVING && pool_condition_of(i) != POOL_GOOD &&
