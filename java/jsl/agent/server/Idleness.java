@@ -5,8 +5,9 @@ import java.util.Map;
 import jsl.agent.program.MainThread;
 
 /**
- * Tells a server that has started, perhaps on the wrong port, from one that is still starting (W13).
- * It counts samples of the threads instead of time, so a suspended or starved start is not idle.
+ * Tells a server that has started, perhaps on the wrong port, from one that is still starting
+ * (W13). It counts samples of the threads instead of time, so a suspended or starved start is not
+ * idle.
  */
 final class Idleness {
 	private static final long SAMPLE_NS = 250_000_000;
