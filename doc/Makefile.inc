@@ -32,6 +32,7 @@ dist_docoperations_DATA = \
 	%D%/operations/recovery.md \
 	%D%/operations/security.md \
 	%D%/operations/sizing.md \
+	%D%/operations/snapshots.md \
 	%D%/operations/troubleshooting.md \
 	%D%/operations/upgrading.md
 

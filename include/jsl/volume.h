@@ -13,6 +13,10 @@
  *	new -> on_step(BARRIER) -> continue -> on_step(QUIET) -> continue ->
  *	on_step(COPIED) -> on_end
  *
+ * The tasks from JSL_VOLUME_BACKUP on keep snapshots in a repository of restic 0.14 or
+ * later. They run restic in their sandbox, which has the machine's network if the
+ * repository is remote.
+ *
  * A task belongs to the thread of its runner. Callbacks come from the loop, never from
  * inside a call, and may call any function of the runner and its tasks.
  */
@@ -28,6 +32,11 @@ extern "C" {
 
 #define JSL_VOLUME_PATH_MAX 255 /**< Most bytes of jsl_instance_opts.volume_path. */
 
+#define JSL_VOLUME_SNAPSHOTS_MAX                                                   \
+	1000			  /**< A list has only this many, the newest ones. \
+				   */
+#define JSL_VOLUME_EMPTY_DIGEST 1 /**< The digest of an empty directory. */
+
 struct jsl_stream;
 
 /** The operation of a task on its directory. */
@@ -42,7 +51,18 @@ enum jsl_volume_task_kind {
 	JSL_VOLUME_EXPORT,
 	/** Fills it from a tar archive, which may be compressed, and syncs it. */
 	JSL_VOLUME_IMPORT,
-	JSL_VOLUME_CLEAR /**< Removes all that it contains. */
+	JSL_VOLUME_CLEAR, /**< Removes all that it contains. */
+	/**
+	 * Stores it as a snapshot, and creates the repository if that is missing. It must
+	 * not change meanwhile. Without a directory, the snapshot is empty.
+	 */
+	JSL_VOLUME_BACKUP,
+	/** Fills it from a snapshot, and syncs it. It must be empty. */
+	JSL_VOLUME_RESTORE,
+	JSL_VOLUME_LIST, /**< Reports the snapshots, the newest first. */
+	/** Deletes the snapshots that are not to be kept, and frees their space. */
+	JSL_VOLUME_EXPIRE,
+	JSL_VOLUME_VERIFY /**< Looks for damage in the repository. */
 };
 
 /** The compression of an exported archive. */
@@ -68,6 +88,41 @@ enum jsl_volume_step {
 	JSL_VOLUME_COPIED
 };
 
+/** Where snapshots are kept. Start from JSL_VOLUME_REPOSITORY_INIT. */
+struct jsl_volume_repository {
+	size_t size;	    /**< Set by JSL_VOLUME_REPOSITORY_INIT. */
+	const char *restic; /**< The absolute path of the program. */
+	/**
+	 * As restic's option --repo. An absolute path must be a directory from
+	 * jsl_volume_make_dir(). A task that changes such a directory waits for an
+	 * exclusive flock(2) on it, so a copy that is made under this lock is consistent.
+	 */
+	const char *location;
+	const char *password_file; /**< As restic's option --password-file. */
+	/** A file with lines VAR=VALUE for restic, such as credentials; or NULL. */
+	const char *environment_file;
+	/** A directory that restic can read, and that is its home directory; or NULL. */
+	const char *credentials_dir;
+	/**
+	 * A host name that no other runner uses. A task removes the locks with this name,
+	 * so run one task at a time in each repository, apart from lists and restores.
+	 */
+	const char *host;
+	/** A task fails if restic transfers no data for this time; 0: no limit. */
+	uint64_t timeout_ms;
+};
+
+/** An empty description. Set restic, location, password_file and host. */
+#define JSL_VOLUME_REPOSITORY_INIT JSL_OPTS(jsl_volume_repository, JSL_SET(timeout_ms, 0))
+
+/** A snapshot in a list. Later versions may add fields at the end. */
+struct jsl_volume_snapshot {
+	const char *id;	  /**< Eight hexadecimal digits (borrowed). */
+	const char *tags; /**< Separated by commas (borrowed). */
+	uint64_t time_ms; /**< Since 1970. */
+	uint64_t bytes;	  /**< As in jsl_volume_result; 0: unknown. */
+};
+
 /** The outcome of a task. Later versions may add fields at the end. */
 struct jsl_volume_result {
 	/**
@@ -75,10 +130,17 @@ struct jsl_volume_result {
 	 * max_bytes; -ENOSPC: the disk is full, or has reached reserve_bytes; -ECANCELED:
 	 * the task was cancelled, or its stream was cancelled or has failed; -EBUSY: a
 	 * file changed in an export or after JSL_VOLUME_QUIET; -ENAMETOOLONG: a path is
-	 * too deep to be copied; or another error.
+	 * too deep to be copied; or another error. With a repository also -ENOENT: it or
+	 * the snapshot does not exist; -ENOKEY: a file with credentials is unusable;
+	 * -EKEYREJECTED: the password is wrong; -EBADMSG: it
+	 * is damaged; -EBUSY: another host has locked it; -ETIMEDOUT: it does not
+	 * respond.
 	 */
 	int err;
-	/** The cause, or a warning, in one line of UTF-8 (borrowed), or "". */
+	/**
+	 * The cause, or a warning, in one line of UTF-8 (borrowed), or "". It contains no
+	 * credentials of a repository.
+	 */
 	const char *message;
 	/**
 	 * The size of the directory, in bytes. Each file counts once, with the larger of
@@ -92,6 +154,11 @@ struct jsl_volume_result {
 	 * have missed files. A measurement while the writer is paused is exact.
 	 */
 	uint64_t may_be_low;
+	/** The id of a backup's snapshot (borrowed), or "" if its digest was unchanged.
+	 */
+	const char *snapshot;
+	/** Of a backup. Each change of the directory alters it. 0: unknown. */
+	uint64_t digest;
 };
 
 /** The options of a task. Start from JSL_VOLUME_TASK_OPTS_INIT. */
@@ -112,8 +179,9 @@ struct jsl_volume_task_opts {
 	/** The archive of an import into an empty dir. The task takes a reference. */
 	struct jsl_stream *archive;
 	uint64_t compression; /**< Of an export: an enum jsl_volume_compression. */
-	uint64_t max_bytes;   /**< Of an import, as in jsl_volume_result.bytes; 0: any. */
-	/** A mirror task or an import fails if it would leave fewer bytes free. */
+	/** Of an import or a restore, as in jsl_volume_result.bytes; 0: any. */
+	uint64_t max_bytes;
+	/** A task that adds data fails if it would leave fewer bytes free on a disk. */
 	uint64_t reserve_bytes;
 	int64_t lock_fd; /**< As in struct jsl_instance_volume. */
 	void *arg;	 /**< Passed to the callbacks; borrowed. */
@@ -121,6 +189,28 @@ struct jsl_volume_task_opts {
 	void (*on_step)(void *arg, enum jsl_volume_step step);
 	/** The task has ended, and its processes are gone. Not NULL. */
 	void (*on_end)(void *arg, const struct jsl_volume_result *result);
+
+	/** Of the tasks from JSL_VOLUME_BACKUP on (borrowed for the call). */
+	const struct jsl_volume_repository *repository;
+	const char *snapshot; /**< To restore: 8 to 64 hexadecimal digits (copied). */
+	/**
+	 * The tags of a backup, separated by commas (copied). An expiry considers only
+	 * the snapshots with all these tags; with NULL, it only frees unused space.
+	 */
+	const char *tags;
+	uint64_t time_ms; /**< Of a backup's data, since 1970; 0: now. */
+	/** A backup starts no restic if the directory still has this digest; 0: none. */
+	uint64_t digest;
+	uint64_t keep_last;    /**< An expiry keeps this many of the newest snapshots. */
+	uint64_t keep_hourly;  /**< It also keeps the last one of this many hours. */
+	uint64_t keep_daily;   /**< Likewise for days. */
+	uint64_t keep_weekly;  /**< Likewise for weeks. */
+	uint64_t read_percent; /**< The share of the data that a verification reads. */
+	uint64_t is_urgent;    /**< 1: a backup runs at normal priority. */
+	/** A backup or restore has handled @p bytes of @p total (0: unknown); or NULL. */
+	void (*on_progress)(void *arg, uint64_t bytes, uint64_t total);
+	/** The next entry of a list. Not NULL for such a task. */
+	void (*on_snapshot)(void *arg, const struct jsl_volume_snapshot *snapshot);
 };
 
 /** Default options. Set kind, dir and the callbacks as well. */

@@ -36,7 +36,8 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/utf8.c %D%/utf8.h \
 	%D%/util.h \
 	%D%/volume_path.c %D%/volume_path.h \
-	%D%/voter_list.c %D%/voter_list.h
+	%D%/voter_list.c %D%/voter_list.h \
+	%D%/which.c %D%/which.h
 
 # For the programs. libjsl.so hides these functions, so the programs get a copy.
 noinst_LTLIBRARIES += %D%/libjsl-base.la
@@ -45,9 +46,11 @@ noinst_LTLIBRARIES += %D%/libjsl-base.la
 	%D%/credential.c %D%/credential.h \
 	%D%/destination.c \
 	%D%/dev_marker.h \
+	%D%/dotenv.c %D%/dotenv.h \
 	%D%/encoding.c %D%/encoding.h \
 	%D%/excerpt.c \
 	%D%/format.c \
+	%D%/which.c \
 	%D%/jar_pack.h \
 	%D%/jvm_options.c \
 	%D%/letter_case.c \

@@ -519,6 +519,11 @@ enum jsl_rule {
 	JSL_RULE_S49_DUPLICATE,    /* a copy of a disk moves no record */
 	JSL_RULE_S49_GRACE,        /* nor does it at a new leader */
 	JSL_RULE_S49_UNDO,         /* the reply waits until the undo is cleared */
+	JSL_RULE_S50_SEALED,       /* only the sealed directory's snapshot is moved */
+	JSL_RULE_S50_CURRENT,      /* a command of an earlier move is refused */
+	JSL_RULE_S50_LOST,         /* only a lost volume is recovered */
+	JSL_RULE_S50_RESTORE,      /* a restore of the store ends each move */
+	JSL_RULE_S50_LOSS,         /* an accepted loss ends it, and deletes no data */
 
 	JSL_RULE_F1_MAJORITY,      /* a majority confirms a file */
 	JSL_RULE_F1_CHECKED,       /* a voter checks before it confirms */
@@ -569,6 +574,10 @@ enum jsl_rule {
 	JSL_RULE_V4_RECOVER,       /* also after a crash */
 	JSL_RULE_V4_WHOLE,         /* only a complete import becomes live */
 	JSL_RULE_V4_SWITCH,        /* an import waits for the end of the instance */
+	JSL_RULE_V6_YIELD,         /* a release ends a snapshot */
+	JSL_RULE_V6_VACATE,        /* no task overwrites unsaved data */
+	JSL_RULE_V6_SOURCE,        /* a snapshot reads only data that is still unsaved */
+	JSL_RULE_V6_STORED,        /* data stays unsaved until a snapshot has it */
 };
 /* clang-format on */
 

@@ -20,6 +20,7 @@
 #include "base/cleanup.h"
 #include "base/sized.h"
 #include "base/util.h"
+#include "base/which.h"
 #include "runner/host/jdk.h"
 #include "runner/runner_int.h"
 #include "runner/sleep_check.h"
@@ -270,7 +271,7 @@ static bool check_jdk(struct check *c, const char *name,
 /** Check everything that needs no start. Returns false if a JDK is missing. */
 static bool check_programs(struct check *c, const struct jsl_runner_opts *opts)
 {
-	jsl_autofree char *bwrap = jsl_runner__which("bwrap");
+	jsl_autofree char *bwrap = jsl_which("bwrap");
 	bool ok = check_jdk(c, "JDK", opts, NULL);
 	char name[JSL_RUNNER_JDK_NAME_MAX + 8];
 

@@ -194,7 +194,9 @@ c_tests += %D%/test_runner_uptime
 c_tests += %D%/test_runner_image
 %C%_test_runner_image_SOURCES = %D%/test_runner_image.c $(fake_clock)
 task_fixture = %D%/task_fixture.c %D%/task_fixture.h $(runner_processes)
-c_tests += %D%/test_volume_archives %D%/test_volume_mirror %D%/test_volume_tasks
+c_tests += %D%/test_volume_archives %D%/test_volume_mirror %D%/test_volume_snapshots \
+	%D%/test_volume_tasks
+%C%_test_volume_snapshots_SOURCES = %D%/test_volume_snapshots.c $(task_fixture)
 %C%_test_volume_archives_SOURCES = %D%/test_volume_archives.c $(task_fixture)
 %C%_test_volume_mirror_SOURCES = %D%/test_volume_mirror.c $(task_fixture)
 %C%_test_volume_tasks_SOURCES = %D%/test_volume_tasks.c $(task_fixture)

@@ -30,6 +30,7 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 	v.has_ended = true;
 	v.result = *result;
 	snprintf(v.message, sizeof(v.message), "%s", result->message);
+	snprintf(v.snapshot, sizeof(v.snapshot), "%s", result->snapshot);
 }
 
 static void run_script(const char *script, bool as_owner)
@@ -188,11 +189,11 @@ void start_task(enum jsl_volume_task_kind kind, const char *dir, const char *oth
 	char paths[3][PATH_MAX];
 	struct jsl_volume_task_opts opts = v.opts;
 
-	snprintf(paths[0], PATH_MAX, "%s/work/%s", v.top, dir);
+	snprintf(paths[0], PATH_MAX, "%s/work/%s", v.top, dir != NULL ? dir : "");
 	snprintf(paths[1], PATH_MAX, "%s/work/%s", v.top, other != NULL ? other : "");
 	snprintf(paths[2], PATH_MAX, "%s/work/index", v.top);
 	opts.kind = kind;
-	opts.dir = paths[0];
+	opts.dir = dir != NULL ? paths[0] : NULL;
 	opts.mirror = paths[1];
 	opts.index = paths[2];
 	opts.arg = &v;

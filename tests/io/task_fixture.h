@@ -28,7 +28,7 @@ struct volume_test {
 	int step; /* the last one, or 0 */
 	bool has_ended;
 	struct jsl_volume_result result;
-	char message[512];
+	char message[512], snapshot[16];
 };
 
 extern struct volume_test v;
@@ -52,7 +52,7 @@ void make_zoo(const char *dir);
 /** The two trees have the same names, types, contents, links and attributes. */
 void expect_equal(const char *a, const char *b);
 
-/** Start a task with v.opts. A mirror task has the mirror @other. */
+/** Start a task with v.opts. A mirror task has the mirror @other. @dir may be NULL. */
 void start_task(enum jsl_volume_task_kind kind, const char *dir, const char *other);
 
 /** Let a mirror task continue until @step. */

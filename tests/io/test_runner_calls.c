@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "base/util.h"
+#include "base/which.h"
 #include "runner/box/box_proto.h"
 #include "runner/jvm/command.h"
 #include "runner/jvm/launch.h"
@@ -87,7 +88,7 @@ static void spawn(struct trial *t, const int *fds)
 	struct jsl_runner__child child;
 
 	ck_assert_int_eq(jsl_runner__jdk_find(&host.jdk, NULL, NULL, 0), 0);
-	host.bwrap = jsl_runner__which("bwrap");
+	host.bwrap = jsl_which("bwrap");
 	free(host.jdk.java);
 	host.jdk.java = strdup(t->program);
 	host.jdk.paths[host.jdk.n_paths++] = strdup(t->dir);

@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/which.h"
 #include "copies.h"
 #include "processes.h"
 #include "runner/host/jdk.h"
@@ -193,7 +194,7 @@ END_TEST
 static bool begin_without_bwrap(struct jsl_runner_opts *opts, char **ret_bwrap)
 {
 	find_jdk();
-	*ret_bwrap = jsl_runner__which("bwrap");
+	*ret_bwrap = jsl_which("bwrap");
 	ck_assert_ptr_nonnull(*ret_bwrap);
 	ck_assert_int_eq(setenv("PATH", t.copies.dir, 1), 0);
 	opts->java_home = t.own.home;

@@ -413,6 +413,11 @@ S49_WORKER|store_volumes|0|only the volume's worker gets candidates
 S49_DUPLICATE|store_volumes|0|a copy of a disk moves no record
 S49_GRACE|store_volumes|0|nor does it at a new leader
 S49_UNDO|store_volumes|0|the reply waits until the undo is cleared
+S50_SEALED|store_volumes|0|only the sealed directory's snapshot is moved
+S50_CURRENT|store_volumes|0|a command of an earlier move is refused
+S50_LOST|store_volumes|0|only a lost volume is recovered
+S50_RESTORE|store_volumes|0|a restore of the store ends each move
+S50_LOSS|store_volumes|0|an accepted loss ends a move, and deletes no data
 W10_NEEDS|store_functions|0|a handler's run names its feature
 W10_GATEWAY|store_functions|0|an old gateway stores no handler
 W1_REPLY|store|3000|a change waits for the gateways
@@ -649,6 +654,10 @@ V4_UNDO|volumes|200|a failed trial is undone
 V4_RECOVER|volumes|200|a trial is undone after a crash
 V4_WHOLE|volumes|200|only a complete import becomes live
 V4_SWITCH|volumes|200|an import waits for the instance
+V6_YIELD|volumes|200|a release ends a snapshot
+V6_VACATE|volumes|200|no task overwrites unsaved data
+V6_SOURCE|volumes|2000|a snapshot reads only unsaved data
+V6_STORED|volumes|200|data stays unsaved until a snapshot has it
 ROWS
 }
 
@@ -665,7 +674,7 @@ Q8 L34 L39|they are refusals, which their tests provoke directly
 S47|it depends on no order of events, and tests/integration/services checks it on a real cluster
 L17|it has several bounds, whose sum the simulator of the journal checks after each step (J5)
 G7 S35 W4 W6 W7 W12 W13 W17 W19 W21 W22 W27 F5 F6 F7|they concern sockets, files and sandboxes, which no simulator has
-V1 V5|they concern records, directories and sizes, which tests/integration/volumes checks on real disks
+V1 V5 V7|they concern records, directories, sizes and moves, which tests/integration/volumes checks on real disks
 EXPLANATIONS
 }
 

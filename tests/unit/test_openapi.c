@@ -15,6 +15,7 @@
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/routes.h"
 #include "app/gateway/volumes/archives.h"
+#include "app/gateway/volumes/snapshots.h"
 #include "app/gateway/volumes/volumes.h"
 #include "app/gateway/web/page.h"
 #include "base/util.h"
@@ -285,6 +286,10 @@ START_TEST(has_the_fields_of_bodies)
 	check_object(jsl_fields_resize_volume,
 		     component("schemas", "ResizeVolumeRequest"));
 	check_object(jsl_fields_adopt_volume, component("schemas", "AdoptVolumeRequest"));
+	check_object(jsl_fields_move_volume, component("schemas", "MoveVolumeRequest"));
+	check_object(jsl_fields_take_snapshot, component("schemas", "SnapshotRequest"));
+	check_object(jsl_fields_restore_volume,
+		     component("schemas", "RestoreVolumeRequest"));
 	json_decref(document);
 }
 END_TEST
@@ -363,6 +368,7 @@ START_TEST(has_the_queries)
 	check_query(jsl_fields_results, operation("get", "/functions/{name}/results"));
 	check_query(jsl_fields_rollout, operation("get", "/functions/{name}/rollout"));
 	check_query(jsl_fields_export, operation("get", "/volumes/{name}/export"));
+	check_query(jsl_fields_snapshots, operation("get", "/volumes/{name}/snapshots"));
 	json_decref(document);
 }
 END_TEST

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The store's side of volumes (S49). The disks below stand in for those of the workers:
- * they follow the records in their catalogs, and report their directories.
+ * The store's side of volumes (S49, S50). The disks below stand in for those of the
+ * workers: they follow the records in their catalogs, and report their directories.
  */
+
+#include <inttypes.h>
 
 #include "../sim/store/release_steps.h"
 #include "app/store/model/features.h"
@@ -22,7 +24,10 @@
 static struct disk {
 	uint64_t id; /* 0: the worker has none */
 	uint64_t free_bytes, used_bytes;
+	uint64_t repository;
 	bool is_stuck, is_releasing;
+	const char *move_snapshot, *move_problem; /* the outcomes of its part in a move */
+	bool has_arrived;
 	struct dir {
 		uint64_t id, generation;
 		uint32_t size_mb;
@@ -31,19 +36,35 @@ static struct disk {
 	size_t n_dirs;
 } disks[PEERS];
 
+static void add_dir(struct disk *d, const Store__Volume *v, uint64_t generation)
+{
+	struct dir *dir = &d->dirs[d->n_dirs];
+
+	ck_assert_uint_lt(d->n_dirs++, DIRS_MAX);
+	*dir = (struct dir){v->id, generation, v->size_mb, ""};
+	snprintf(dir->name, sizeof(dir->name), "%s", v->name);
+}
+
 static void follow_record(struct disk *d, const Store__Volume *v)
 {
 	struct dir *dir = d->dirs;
+	enum jsl_copy_role role;
 
 	while (dir < d->dirs + d->n_dirs && dir->id != v->id)
 		dir++;
-	if (dir < d->dirs + d->n_dirs && jsl_volume_is_deleting(v)) {
-		*dir = d->dirs[--d->n_dirs];
-	} else if (dir == d->dirs + d->n_dirs && v->state == JSL_VOLUME_STATE(CREATING)) {
-		ck_assert_uint_lt(d->n_dirs++, DIRS_MAX);
-		*dir = (struct dir){v->id, v->generation, v->size_mb, ""};
-		snprintf(dir->name, sizeof(dir->name), "%s", v->name);
+	if (dir == d->dirs + d->n_dirs) {
+		if (v->state == JSL_VOLUME_STATE(CREATING))
+			add_dir(d, v, v->generation);
+		else if (v->move != NULL && v->move->snapshot != NULL &&
+			 v->move->target->disk == d->id)
+			add_dir(d, v, v->move->target->generation);
+		return;
 	}
+	role = jsl_copy_role_of(v, d->id, dir->generation);
+	if (jsl_volume_is_deleting(v) || role == JSL_COPY_OBSOLETE)
+		*dir = d->dirs[--d->n_dirs];
+	else if (role == JSL_COPY_CURRENT)
+		dir->generation = v->generation;
 }
 
 static void report(struct sim_node *n, struct disk *d)
@@ -62,7 +83,11 @@ static void report(struct sim_node *n, struct disk *d)
 		u->size_mb = d->dirs[i].size_mb;
 		JSL_STORE_SET(u, used_bytes, d->used_bytes);
 		JSL_STORE_SET(u, is_releasing, d->is_releasing);
+		JSL_STORE_SET(u, has_arrived, d->has_arrived);
+		u->move_snapshot = (char *)d->move_snapshot;
+		u->move_problem = (char *)d->move_problem;
 	}
+	JSL_STORE_SET(&r, repository, d->repository);
 	r.disk = d->id;
 	r.free_bytes = d->free_bytes;
 	r.of = list;
@@ -683,6 +708,162 @@ START_TEST(an_accepted_loss_leaves_a_pending_volume_for_adoption)
 }
 END_TEST
 
+/* ---- moves ---- */
+
+#define SNAPSHOT "0123abcd"
+
+static struct sim_draft *move_to(uint64_t worker)
+{
+	struct sim_draft *d = on_volume(KIND(MOVE_VOLUME), "owner", "f");
+
+	JSL_STORE_SET(&d->rpc, worker, worker);
+	return d;
+}
+
+static struct sim_draft *recover_as(const char *key)
+{
+	struct sim_draft *d = on_volume(KIND(RECOVER_VOLUME), key, "f");
+
+	d->rpc.snapshot = (char *)SNAPSHOT;
+	return d;
+}
+
+static void begin_with_repository(void)
+{
+	begin_with_volume();
+	DISK(1)->repository = DISK(2)->repository = DISK(HOME)->repository = 7;
+	PASS(100);
+}
+
+static void begin_with_arrival(void)
+{
+	begin_with_repository();
+	EXPECT(move_to(2), OK);
+	DISK(HOME)->move_snapshot = SNAPSHOT;
+	PASS(500);
+	ck_assert_uint_eq(DISK(2)->n_dirs, 1);
+}
+
+START_TEST(a_move_needs_a_shared_repository_and_a_usable_target)
+{
+	begin_with_volume();
+	CONFLICT(move_to(2), "export the volume");
+	DISK(1)->repository = DISK(HOME)->repository = 7;
+	DISK(2)->repository = 8;
+	DISK(HOME)->used_bytes = GB(2);
+	PASS(100);
+	CONFLICT(move_to(2), "the same volumes { repository }");
+	CONFLICT(move_to(1), "has only 3072 MB free");
+	CONFLICT(move_to(3), "takes no volumes");
+	CONFLICT(move_to(HOME), "already on worker");
+	ck_assert_ptr_null(record("f")->move);
+	finish();
+}
+END_TEST
+
+START_TEST(a_move_waits_for_the_seal_and_then_for_the_data)
+{
+	uint64_t revision;
+
+	begin_with_repository();
+	revision = endpoint("f")->revision;
+	DISK(HOME)->is_stuck = true;
+	DISK(HOME)->move_snapshot = SNAPSHOT; /* as of an earlier move */
+	EXPECT(move_to(2), OK);
+	PASS(500);
+	ck_assert_ptr_null(record("f")->move->snapshot);
+	CONFLICT(release("good 10"), "being moved");
+	DISK(HOME)->is_stuck = false;
+	PASS(500);
+	ck_assert_str_eq(record("f")->move->snapshot, SNAPSHOT);
+	ck_assert_uint_eq(list_for(NULL)->n_volumes, 1);
+	DISK(2)->has_arrived = true;
+	PASS(500);
+	ck_assert(endpoint("f")->volume->worker == 2 &&
+		  endpoint("f")->revision > revision);
+	ck_assert(DISK(HOME)->n_dirs == 0 && DISK(2)->n_dirs == 1);
+	finish();
+}
+END_TEST
+
+START_TEST(a_failed_move_leaves_the_source_and_refuses_its_late_commands)
+{
+	Store__Command c = STORE__COMMAND__INIT;
+	jsl_autorelease Store__Volume *earlier = NULL;
+
+	begin_with_arrival();
+	earlier = jsl_store_copy(&record("f")->base);
+	DISK(2)->move_problem = "no route";
+	PASS(500);
+	ck_assert_str_eq(record("f")->move_problem, "worker 2: no route");
+	ck_assert(record("f")->worker == HOME && DISK(2)->n_dirs == 0);
+	ck_assert_uint_eq(DISK(HOME)->dirs[0].generation, record("f")->generation);
+	EXPECT(move_to(1), OK);
+	PASS(500);
+	c.kind = STORE__COMMAND__KIND__FINISH_MOVE;
+	c.volume = earlier;
+	ck_assert_int_eq(apply_late(&c), CODE(SUPERSEDED));
+	finish();
+}
+END_TEST
+
+START_TEST(only_a_lost_volume_is_recovered_and_its_old_copy_stays)
+{
+	const Store__RpcReply *list;
+	char id[17];
+
+	begin_with_repository();
+	CONFLICT(recover_as(NULL), "is not lost");
+	sim_crash(NODE(HOME));
+	PASS(5000);
+	EXPECT(recover_as("owner"), FORBIDDEN);
+	DISK(2)->has_arrived = true;
+	EXPECT(recover_as(NULL), OK);
+	sim_start(NODE(HOME));
+	PASS(5000);
+	list = list_for(NULL);
+	ck_assert(list->volumes[0]->volume->worker == 2 && list->volumes[1]->is_old_copy);
+	snprintf(id, sizeof(id), "%016" PRIx64, list->volumes[1]->volume->generation);
+	CONFLICT(move_to(HOME), "old copy");
+	EXPECT(on_volume(KIND(DELETE_VOLUME), NULL, id), OK);
+	PASS(500);
+	ck_assert(DISK(HOME)->n_dirs == 0 && DISK(2)->n_dirs == 1);
+	finish();
+}
+END_TEST
+
+START_TEST(a_restore_of_the_store_ends_a_move)
+{
+	jsl_autounref struct jsl_blob *snapshot = NULL;
+	struct jsl_restored restored;
+	struct jsl_state st;
+
+	begin_with_arrival();
+	snapshot = jsl_state_save(state());
+	ck_assert_int_eq(jsl_store_restore(jsl_store_bytes(snapshot), 1, 1, &restored),
+			 0);
+	ck_assert_int_eq(jsl_state_init(&st, 2), 0);
+	ck_assert_int_eq(jsl_state_load(&st, jsl_store_bytes(restored.snapshot)), 0);
+	ck_assert_ptr_null(jsl_state_volume_of(&st, "f")->move);
+	jsl_state_deinit(&st);
+	jsl_blob_unref(restored.snapshot);
+	finish();
+}
+END_TEST
+
+START_TEST(an_accepted_loss_ends_a_move_and_keeps_both_directories)
+{
+	begin_with_arrival();
+	for (size_t i = 0; i < VOTERS; i++)
+		sim.nodes[i].accepts_loss = true;
+	restart_all();
+	PASS(5000);
+	ck_assert_ptr_null(record("f")->move);
+	ck_assert(DISK(HOME)->n_dirs == 1 && DISK(2)->n_dirs == 1);
+	finish();
+}
+END_TEST
+
 SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   placement_prefers_space_that_is_not_promised,
 	   a_failed_first_deployment_leaves_nothing_behind,
@@ -698,4 +879,10 @@ SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   a_record_follows_its_disk_but_not_a_copy, a_new_leader_waits_for_all_reports,
 	   only_administrators_see_adopt_and_delete_unclaimed_volumes,
 	   a_restore_keeps_attached_records_and_deletes_no_data,
-	   an_accepted_loss_leaves_a_pending_volume_for_adoption)
+	   an_accepted_loss_leaves_a_pending_volume_for_adoption,
+	   a_move_needs_a_shared_repository_and_a_usable_target,
+	   a_move_waits_for_the_seal_and_then_for_the_data,
+	   a_failed_move_leaves_the_source_and_refuses_its_late_commands,
+	   only_a_lost_volume_is_recovered_and_its_old_copy_stays,
+	   a_restore_of_the_store_ends_a_move,
+	   an_accepted_loss_ends_a_move_and_keeps_both_directories)

@@ -24,7 +24,7 @@ lib/io               | base journal request                        | libc event 
 lib/runner/box       | base                                        | libc seccomp
 lib/runner/twin      | runner/box                                  | libc
 lib/runner/pager     | base                                        | libc openssl lz4
-lib/runner/volume/helper | base                                    | libc archive zlib zstd
+lib/runner/volume/helper | base                                    | libc archive jansson zlib zstd
 lib/runner           | base request io runner                      | libc event
 lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
 lib/app/files        | base                                        | pure protobuf

@@ -46,6 +46,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/logs.c \
 	%D%/commands/run.c \
 	%D%/commands/settings.c \
+	%D%/commands/snapshots.c %D%/commands/snapshots.h \
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
 	%D%/commands/undeploy.c \
@@ -122,6 +123,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/rollout.c %D%/output/rollout.h \
 	%D%/output/saved_sources.c %D%/output/saved_sources.h \
 	%D%/output/show.c %D%/output/show.h \
+	%D%/output/snapshot.c %D%/output/snapshot.h \
 	%D%/output/table.c %D%/output/table.h \
 	%D%/output/task.c %D%/output/task.h \
 	%D%/output/volume.c %D%/output/volume.h \

@@ -223,10 +223,16 @@ static const struct command {
 	 "which is a directory that keeps its files, with deploy --volume PATH.",
 	 .topic = DEPLOY, .summary = "List the persistent volumes",
 	 .example = "volumes --json"},
-	{"volume", client_volume, 1, 3, 0, READS | CLIENT_DATA | CLIENT_YES | CLIENT_OWNER,
+	{"volume", client_volume, 1, 3, 0, READS | CLIENT_DATA | CLIENT_YES | CLIENT_OWNER |
+	 CLIENT_IF_CHANGED | CLIENT_ACCEPT_LOSS | CLIENT_WORKER,
 	 " NAME [ACTION]",
 	 "volume takes a name and an action at most, as in: volume shop export shop.tar.gz",
 	 "Describe the volume of the function NAME, or apply an ACTION to it:\n"
+	 "  snapshot     Take a snapshot, and print its ID.\n"
+	 "  snapshots    List the snapshots, the newest first.\n"
+	 "  restore ID   Replace all data with a snapshot; the ID latest is the newest\n"
+	 "               one. This stops the running instance.\n"
+	 "  move WORKER  Move the volume to another worker. Calls wait meanwhile.\n"
 	 "  export FILE  Save the data as a tar archive. A FILE that ends with .tar.gz,\n"
 	 "               .tgz or .tar.zst is compressed, and - is standard output.\n"
 	 "  import FILE  Replace all data with a tar archive, which may be compressed.\n"
@@ -235,9 +241,10 @@ static const struct command {
 	 "  adopt        Register an unclaimed volume after a restore of the cluster. It\n"
 	 "               goes to the administrators, or with --owner KEY to an API key.\n"
 	 "  delete       Delete the volume and its data, after undeploy.\n"
-	 "import and delete ask first. In a script, they need --yes.",
-	 .topic = DEPLOY, .summary = "Describe, export, import, resize or delete a volume",
-	 .example = "volume shop export shop.tar.gz\n"
+	 "restore, import and delete ask first. In a script, they need --yes.",
+	 .topic = DEPLOY, .summary = "Describe, back up, restore, move or delete a volume",
+	 .example = "volume shop restore latest\n"
+		    "volume shop export shop.tar.gz\n"
 		    "tar -C data -c . | jsl-client volume shop import - --yes"},
 	{"instances", client_instances, 1, 1, 0, READS,
 	 " NAME[@VERSION]", "instances takes the name of one function",

@@ -480,6 +480,36 @@ static int check_applications(struct jsl_conf *conf, const struct jsl_conf__item
 	return r;
 }
 
+/* The errors do not repeat a repository, because it may contain a password. */
+static int check_volumes(const struct jsl_conf *conf, const struct jsl_conf__items *items,
+			 struct jsl_conf__error *err)
+{
+	const char *repository = conf->volumes.repository;
+	const char *credentials_dir = conf->volumes.credentials_dir;
+	unsigned line = key_line(items, "volumes", "", "repository", 1);
+
+	if (credentials_dir != NULL && credentials_dir[0] != '/')
+		return jsl_conf__fail(
+			err, key_line(items, "volumes", "", "credentials-dir", 1),
+			"credentials-dir: must be an absolute path");
+	if (repository == NULL)
+		return 0;
+	if ((repository[0] != '/' && strchr(repository, ':') == NULL) ||
+	    strncmp(repository, "local:", strlen("local:")) == 0 ||
+	    strncmp(repository, "http", strlen("http")) == 0 ||
+	    strncmp(repository, "s3://", strlen("s3://")) == 0)
+		return jsl_conf__fail(
+			err, line,
+			"repository: must be an absolute path, or a location "
+			"such as s3:https://HOST/BUCKET or sftp:USER@HOST:/DIR");
+	if (conf->volumes.password_file == NULL)
+		return jsl_conf__fail(
+			err, line,
+			"repository: needs a password-file, which must be the "
+			"same on all workers");
+	return 0;
+}
+
 static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
 		 struct jsl_conf__error *err)
 {
@@ -495,7 +525,7 @@ static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
 			"probe-interval-ms, which is %llu",
 			(unsigned long long)conf->gossip.probe_timeout_ms,
 			(unsigned long long)conf->gossip.probe_interval_ms);
-	if (check_jdks(conf, items, err) < 0)
+	if (check_jdks(conf, items, err) < 0 || check_volumes(conf, items, err) < 0)
 		return -EINVAL;
 	return check_applications(conf, items, err);
 }
@@ -659,6 +689,11 @@ void jsl_conf_free(struct jsl_conf *conf)
 	free(conf->functions.network.items);
 	free(conf->functions.hibernation_dir);
 	free(conf->volumes.dir);
+	free(conf->volumes.repository);
+	free(conf->volumes.password_file);
+	free(conf->volumes.environment_file);
+	free(conf->volumes.credentials_dir);
+	free(conf->volumes.restic);
 	free(conf->cluster.name);
 	free(conf->cluster.secret_file);
 	if (conf->items != NULL)

@@ -132,7 +132,11 @@ struct jsl_conf {
 	} functions;
 	struct {
 		bool enabled;
-		char *dir; /* NULL: the default */
+		char *dir; /* NULL: the default, as for the other texts */
+		bool snapshots;
+		char *repository, *password_file, *environment_file, *credentials_dir;
+		char *restic;
+		uint64_t snapshot_interval_ms, repository_timeout_ms;
 	} volumes;
 };
 

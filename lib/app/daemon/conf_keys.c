@@ -242,6 +242,15 @@ static const struct jsl_conf__key functions_keys[] = {
 static const struct jsl_conf__key volumes_keys[] = {
 	BOOL("enabled", volumes.enabled, 1),
 	STR("dir", volumes.dir, PATH_BYTES, NULL),
+	BOOL("snapshots", volumes.snapshots, 1),
+	STR("repository", volumes.repository, 2048, NULL),
+	STR("password-file", volumes.password_file, PATH_BYTES, NULL),
+	STR("environment-file", volumes.environment_file, PATH_BYTES, NULL),
+	STR("credentials-dir", volumes.credentials_dir, PATH_BYTES, NULL),
+	STR("restic", volumes.restic, PATH_BYTES, NULL),
+	U64("snapshot-interval-ms", volumes.snapshot_interval_ms, 1000, 30 * DAY_MS,
+	    3600000),
+	U64("repository-timeout-ms", volumes.repository_timeout_ms, 1000, DAY_MS, 120000),
 	{0},
 };
 static const struct jsl_conf__key cache_keys[] = {

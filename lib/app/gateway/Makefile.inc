@@ -103,7 +103,9 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/stats/problems.c %D%/stats/problems.h \
 	%D%/stats/refusals.c %D%/stats/refusals.h \
 	%D%/volumes/archives.c %D%/volumes/archives.h \
+	%D%/volumes/snapshots.c %D%/volumes/snapshots.h \
 	%D%/volumes/volumes.c %D%/volumes/volumes.h \
+	%D%/volumes/worker.c %D%/volumes/worker.h \
 	%D%/web/asset.c %D%/web/asset.h \
 	%D%/web/codemirror.c %D%/web/codemirror.h \
 	%D%/web/page.c %D%/web/page.h \

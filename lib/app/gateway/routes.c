@@ -36,6 +36,7 @@
 #include "app/gateway/piston/piston.h"
 #include "app/gateway/routes.h"
 #include "app/gateway/volumes/archives.h"
+#include "app/gateway/volumes/snapshots.h"
 #include "app/gateway/volumes/volumes.h"
 #include "app/gateway/web/page.h"
 #include "app/gateway/web/sheet.h"
@@ -101,6 +102,14 @@ const struct jsl_route jsl_routes[] = {
 	 .api = jsl_api_export_volume},
 	{JSL_HTTP_PUT, "/volumes/{name}/import", JSL_HTTP_KEYS,
 	 .api = jsl_api_import_volume, .pipes_body = true},
+	{JSL_HTTP_GET, "/volumes/{name}/snapshots", JSL_HTTP_KEYS,
+	 .api = jsl_api_snapshots},
+	{JSL_HTTP_POST, "/volumes/{name}/snapshots", JSL_HTTP_KEYS,
+	 .api = jsl_api_take_snapshot},
+	{JSL_HTTP_POST, "/volumes/{name}/restore", JSL_HTTP_KEYS,
+	 .api = jsl_api_restore_volume},
+	{JSL_HTTP_POST, "/volumes/{name}/move", JSL_HTTP_KEYS,
+	 .api = jsl_api_move_volume},
 	{JSL_HTTP_POST, "/grade-sheet", JSL_HTTP_KEYS, .api = jsl_api_grade_sheet},
 	{JSL_HTTP_GET, "/known-host", JSL_HTTP_PUBLIC, .api = jsl_api_known_host,
 	 .looks_up = true},

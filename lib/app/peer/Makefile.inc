@@ -42,11 +42,18 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/restore/restore_files.c %D%/restore/restore_files.h \
 	%D%/volumes/access.c \
 	%D%/volumes/actions.c \
+	%D%/volumes/check.c %D%/volumes/check.h \
 	%D%/volumes/layout.c %D%/volumes/layout.h \
+	%D%/volumes/listings.c \
+	%D%/volumes/moves.c \
 	%D%/volumes/notify.c \
+	%D%/volumes/replies.c \
 	%D%/volumes/report.c \
+	%D%/volumes/repository.c %D%/volumes/repository.h \
+	%D%/volumes/requests.c \
+	%D%/volumes/snapshots.c \
+	%D%/volumes/steps.c \
 	%D%/volumes/tasks.c \
-	%D%/volumes/transfers.c \
 	%D%/volumes/usage.c \
 	%D%/volumes/volumes.c %D%/volumes/volumes.h %D%/volumes/volumes_int.h \
 	%D%/volumes/writer.c

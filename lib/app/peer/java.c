@@ -16,6 +16,7 @@
 
 #include "app/daemon/daemon.h"
 #include "app/peer/java.h"
+#include "app/peer/volumes/check.h"
 
 static void set_unpacking(const struct jsl_conf *conf, struct java_parts *parts,
 			  const char *data_dir, struct jsl_runner_opts *opts)
@@ -143,6 +144,15 @@ static void check_room(const struct jsl_conf *conf, const char *data_dir,
 	print_line(f, "room for files", free_mb > reserve_mb, false, text);
 }
 
+static void check_snapshots(const struct jsl_conf *conf,
+			    const struct jsl_runner_opts *opts, struct findings *f)
+{
+	char text[2 * JSL_CONF_ERRMSG_MAX];
+	bool ok = peer_check_snapshots(conf, opts, text, sizeof(text));
+
+	print_line(f, "snapshots", ok, false, text);
+}
+
 /* @err: of jsl_runner_check() */
 static void print_verdict(const struct jsl_conf *conf, const struct findings *f, int err)
 {
@@ -180,6 +190,8 @@ int java_check(const struct program *p, const struct options *o)
 			&findings, "hibernation", false, false,
 			"instances only freeze, because functions.hibernation-mb is 0");
 	check_room(conf, data_dir, &findings);
+	if (r == 0 && conf->volumes.enabled && conf->volumes.snapshots)
+		check_snapshots(conf, &opts, &findings);
 	print_verdict(conf, &findings, r);
 	jsl_conf_free(conf);
 	return r == 0 ? EXIT_SUCCESS : EXIT_FAILURE;

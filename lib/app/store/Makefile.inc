@@ -33,6 +33,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/api/ticks.c %D%/api/ticks.h \
 	%D%/api/validation.c %D%/api/validation.h \
 	%D%/api/views.c %D%/api/views.h \
+	%D%/api/volume_moves.c %D%/api/volume_moves.h \
 	%D%/api/volume_rules.c %D%/api/volume_rules.h \
 	%D%/api/volumes.c %D%/api/volumes.h \
 	%D%/client/catalog.c %D%/client/catalog.h \
@@ -49,6 +50,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/job_log.c %D%/leader/job_log.h \
 	%D%/leader/job_views.c %D%/leader/job_views.h \
 	%D%/leader/live_output.c %D%/leader/live_output.h \
+	%D%/leader/moves.c %D%/leader/moves.h \
 	%D%/leader/named_files.c %D%/leader/named_files.h \
 	%D%/leader/nodes.c %D%/leader/nodes.h \
 	%D%/leader/outbox.c %D%/leader/outbox.h \
@@ -65,6 +67,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/volumes.c %D%/leader/volumes.h \
 	%D%/model/application_conf.h \
 	%D%/model/codec.c %D%/model/codec.h \
+	%D%/model/copies.c %D%/model/copies.h \
 	%D%/model/crontab.c %D%/model/crontab.h \
 	%D%/model/domains.c %D%/model/domains.h \
 	%D%/model/features.h \
@@ -93,6 +96,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/objects/jobs.c %D%/objects/jobs.h \
 	%D%/objects/kind.h \
 	%D%/objects/listings.c %D%/objects/listings.h \
+	%D%/objects/moves.c %D%/objects/moves.h \
 	%D%/objects/ownership.c %D%/objects/ownership.h \
 	%D%/objects/rows.c %D%/objects/rows.h \
 	%D%/objects/schedule.c %D%/objects/schedule.h \

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The operations of a volume (V3, V4). They pass through these phases:
+ * The operations of a volume (V3, V4, V6). They pass through these phases:
  *
  *	mirror   PREPARING, AT_BARRIER, PREPARING, QUIETING, FINISHING, SYNCING
  *	release  mirror, SAVING, ON_TRIAL, SAVING
  *	export   mirror, READING
+ *	snapshot likewise; of unsaved data: READING, SAVING, and CLEANING if it was kept
  *	import   EMPTYING, FILLING, FILLED, SAVING, CLEANING
  *
- * Only a SAVE changes the role of a directory, and tasks write only to the spare one. So
- * a crash in any phase leaves a whole live directory, or a whole mirror for the undo.
+ * Only a SAVE changes the role of a directory, and tasks fill only the spare one. So a
+ * crash in any phase leaves a whole live directory, or a whole mirror for the undo.
  */
 
 #include <assert.h>
@@ -68,6 +69,13 @@ static void order_save(struct jsl_arbiter *a, enum jsl_arbiter_change change,
 	order(a, JSL_ARBITER_SAVING, a->saving);
 }
 
+static void mark(struct jsl_arbiter_state *state, enum jsl_arbiter_role role,
+		 bool is_unsaved)
+{
+	state->unsaved &= ~(1u << state->dirs[role]);
+	state->unsaved |= (uint32_t)is_unsaved << state->dirs[role];
+}
+
 /* The spare directory becomes live, and the live one gets the role @aside. */
 static void order_swap(struct jsl_arbiter *a, enum jsl_arbiter_change change,
 		       enum jsl_arbiter_role aside)
@@ -77,7 +85,25 @@ static void order_swap(struct jsl_arbiter *a, enum jsl_arbiter_change change,
 	next.dirs[JSL_ARBITER_LIVE] = a->state.dirs[JSL_ARBITER_SPARE];
 	next.dirs[JSL_ARBITER_SPARE] = a->state.dirs[aside];
 	next.dirs[aside] = a->state.dirs[JSL_ARBITER_LIVE];
+	mark(&next, JSL_ARBITER_SPARE, false);
+	mark(&next, aside, aside == JSL_ARBITER_REPLACED && a->view.takes_snapshots);
 	order_save(a, change, next);
+}
+
+/* A second release may be the rollback of the first, whose snapshot is then needed. */
+static void vacate_spare(struct jsl_arbiter *a)
+{
+	struct jsl_arbiter_state next = a->state;
+
+	if (!a->view.takes_snapshots || !a->view.has_room ||
+	    jsl_arbiter_is_unsaved(&next, JSL_ARBITER_KEPT)) {
+		mark(&next, JSL_ARBITER_SPARE, false);
+		order_save(a, JSL_ARBITER_GIVEN_UP, next);
+		return;
+	}
+	next.dirs[JSL_ARBITER_SPARE] = a->state.dirs[JSL_ARBITER_KEPT];
+	next.dirs[JSL_ARBITER_KEPT] = a->state.dirs[JSL_ARBITER_SPARE];
+	order_save(a, JSL_ARBITER_SET_ASIDE, next);
 }
 
 static void become_idle(struct jsl_arbiter *a)
@@ -116,6 +142,12 @@ bool jsl_arbiter_export(struct jsl_arbiter *a, enum jsl_arbiter_role source)
 							      .source = source});
 }
 
+bool jsl_arbiter_snapshot(struct jsl_arbiter *a, enum jsl_arbiter_role source)
+{
+	return open_transfer(a, (struct jsl_arbiter_transfer){
+					.kind = JSL_ARBITER_SNAPSHOT, .source = source});
+}
+
 bool jsl_arbiter_import(struct jsl_arbiter *a)
 {
 	return open_transfer(a,
@@ -127,7 +159,7 @@ void jsl_arbiter_abandon_transfer(struct jsl_arbiter *a)
 	a->transfer.is_abandoned = true;
 }
 
-/* CLEANING belongs to an import that has ended. */
+/* CLEANING belongs to a transfer that has ended. */
 static bool is_transferring(const struct jsl_arbiter *a)
 {
 	return a->operation >= JSL_ARBITER_EXPORT && a->phase != JSL_ARBITER_CLEANING;
@@ -142,7 +174,8 @@ static bool next_finish(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
 		return false;
 	*ret = (struct jsl_arbiter_action){.kind = JSL_ARBITER_FINISH,
 					   .operation = t->kind,
-					   .has_succeeded = t->has_succeeded};
+					   .has_succeeded = t->has_succeeded,
+					   .has_yielded = t->has_yielded};
 	a->transfer = (struct jsl_arbiter_transfer){0};
 	return true;
 }
@@ -151,6 +184,8 @@ static bool next_finish(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
 
 void jsl_arbiter_saved(struct jsl_arbiter *a)
 {
+	bool was_kept = jsl_arbiter_is_unsaved(&a->state, JSL_ARBITER_KEPT);
+
 	assert(a->phase == JSL_ARBITER_SAVING);
 	a->state = a->saving.state;
 	a->is_touched = false;
@@ -158,6 +193,8 @@ void jsl_arbiter_saved(struct jsl_arbiter *a)
 		a->phase = JSL_ARBITER_ON_TRIAL;
 	else if (a->saving.change == JSL_ARBITER_SWITCHED)
 		end_import(a, true);
+	else if (was_kept && !jsl_arbiter_is_unsaved(&a->state, JSL_ARBITER_KEPT))
+		order_task(a, JSL_ARBITER_CLEANING, JSL_ARBITER_CLEAR, JSL_ARBITER_KEPT);
 	else
 		become_idle(a);
 }
@@ -198,10 +235,24 @@ static void end_mirror(struct jsl_arbiter *a, bool has_succeeded, bool was_cance
 	} else {
 		if (a->operation == JSL_ARBITER_RELEASE && !was_cancelled)
 			jsl_arbiter__refuse_trials(a);
-		if (a->operation == JSL_ARBITER_EXPORT && !is_retried)
+		if (arbiter_reads(a) && !is_retried)
 			end_transfer(a, false);
 		become_idle(a);
 	}
+}
+
+static void end_reading(struct jsl_arbiter *a, bool has_succeeded)
+{
+	struct jsl_arbiter_state next = a->state;
+
+	end_transfer(a, has_succeeded);
+	if (a->operation == JSL_ARBITER_SNAPSHOT &&
+	    (has_succeeded || !JSL_RULE(V6_STORED)))
+		mark(&next, a->transfer.source, false);
+	if (next.unsaved != a->state.unsaved)
+		order_save(a, JSL_ARBITER_STORED, next);
+	else
+		become_idle(a);
 }
 
 /* A cancelled task may still succeed, but its writer has not waited for it. */
@@ -212,10 +263,7 @@ void jsl_arbiter_task_ended(struct jsl_arbiter *a, bool has_succeeded)
 	has_succeeded &= !was_cancelled || !JSL_RULE(V3_CANCELLED);
 	a->is_cancelled = false;
 	switch (a->phase) {
-	case JSL_ARBITER_READING:
-		end_transfer(a, has_succeeded);
-		become_idle(a);
-		break;
+	case JSL_ARBITER_READING: end_reading(a, has_succeeded); break;
 	case JSL_ARBITER_EMPTYING:
 		if (has_succeeded)
 			order_task(a, JSL_ARBITER_FILLING, JSL_ARBITER_FILL,
@@ -236,6 +284,12 @@ void jsl_arbiter_task_ended(struct jsl_arbiter *a, bool has_succeeded)
 
 /* ---- decisions ---- */
 
+static void yield(struct jsl_arbiter *a)
+{
+	a->transfer.has_yielded = !a->transfer.is_abandoned || a->transfer.has_yielded;
+	a->transfer.is_abandoned = true;
+}
+
 static void begin_transfer(struct jsl_arbiter *a)
 {
 	a->operation = a->transfer.kind;
@@ -248,6 +302,21 @@ static void begin_transfer(struct jsl_arbiter *a)
 	}
 }
 
+static bool needs_spare(const struct jsl_arbiter *a)
+{
+	return jsl_arbiter__next_trial(a) != NULL ||
+	       (a->transfer.kind != JSL_ARBITER_NOTHING &&
+		a->transfer.source == JSL_ARBITER_LIVE);
+}
+
+/* True if a release has taken the unsaved data away for which a snapshot has waited. */
+static bool lacks_source(const struct jsl_arbiter *a)
+{
+	return a->transfer.kind == JSL_ARBITER_SNAPSHOT &&
+	       a->transfer.source != JSL_ARBITER_LIVE &&
+	       !jsl_arbiter_is_unsaved(&a->state, a->transfer.source);
+}
+
 /* A killed worker may have left a task, so nothing begins before the lock is free. */
 static void begin_operation(struct jsl_arbiter *a)
 {
@@ -257,6 +326,10 @@ static void begin_operation(struct jsl_arbiter *a)
 		if (a->holder == NULL)
 			order(a, JSL_ARBITER_DESTROYED,
 			      (struct jsl_arbiter_action){.kind = JSL_ARBITER_DESTROY});
+	} else if (needs_spare(a) &&
+		   jsl_arbiter_is_unsaved(&a->state, JSL_ARBITER_SPARE) &&
+		   JSL_RULE(V6_VACATE)) {
+		vacate_spare(a);
 	} else if (jsl_arbiter__next_trial(a) != NULL) {
 		a->operation = JSL_ARBITER_RELEASE;
 		order_mirror(a);
@@ -290,6 +363,9 @@ static void review_task(struct jsl_arbiter *a)
 
 	if (a->is_cancelled)
 		return;
+	if (a->operation == JSL_ARBITER_SNAPSHOT && jsl_arbiter__next_trial(a) != NULL &&
+	    JSL_RULE(V6_YIELD))
+		yield(a);
 	if (!is_needed(a))
 		cancel_task(a);
 	else if (a->phase == JSL_ARBITER_AT_BARRIER && is_quiet(a))
@@ -303,6 +379,8 @@ static void review_trial(struct jsl_arbiter *a)
 	struct jsl_arbiter_state next = a->state;
 
 	if (jsl_arbiter__has_passed(a)) {
+		mark(&next, JSL_ARBITER_SPARE,
+		     a->view.takes_snapshots && a->state.served.number != 0);
 		next.history = a->view.history;
 		next.served = a->holder->revision;
 		order_save(a, JSL_ARBITER_SETTLED, next);
@@ -345,6 +423,8 @@ static bool take_due(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
 
 bool jsl_arbiter_next(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
 {
+	if (!a->transfer.has_ended && lacks_source(a) && JSL_RULE(V6_SOURCE))
+		yield(a);
 	if (take_due(a, ret) || next_finish(a, ret) || jsl_arbiter__next_order(a, ret))
 		return true;
 	review(a);

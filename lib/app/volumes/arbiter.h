@@ -4,8 +4,8 @@
 
 /*
  * The state machine of one volume on its worker (V2, V4). It grants the volume to one
- * instance at a time, and runs one operation at a time: a release, an export, an import
- * or the deletion. This is a core: it has no I/O and no clock.
+ * instance at a time, and runs one operation at a time: a release, an export, a
+ * snapshot, an import or the deletion. This is a core: it has no I/O and no clock.
  *
  * The caller reports an event, and then takes actions from jsl_arbiter_next() until there
  * is none. It may report further events between two actions.
@@ -17,6 +17,8 @@
  * No call reaches an instance before its ADMIT. So if the instance ends or the worker
  * crashes while the undo is pending, the mirror can become the live directory without an
  * agreement with any other node.
+ *
+ * The data from before a release or an import is *unsaved* until a snapshot has it (V6).
  */
 
 #include <stdbool.h>
@@ -26,12 +28,13 @@
 
 #include "base/list.h"
 
-/** A volume has four directories with the numbers 0 to 3, which swap these roles. */
+/** A volume has five directories with the numbers 0 to 4, which swap these roles. */
 enum jsl_arbiter_role {
 	JSL_ARBITER_LIVE,
 	JSL_ARBITER_SPARE,     /* the mirror, or the target of an import */
 	JSL_ARBITER_DISCARDED, /* the live directory of the last failed trial */
 	JSL_ARBITER_REPLACED,  /* the live directory before the last import */
+	JSL_ARBITER_KEPT,      /* unsaved data that had to leave the spare directory */
 	JSL_ARBITER_ROLES
 };
 
@@ -44,12 +47,19 @@ struct jsl_arbiter_revision {
 /** What survives a crash. */
 struct jsl_arbiter_state {
 	uint32_t dirs[JSL_ARBITER_ROLES];
-	bool has_undo; /* the spare directory has the data from before a trial */
+	bool has_undo;	  /* the spare directory has the data from before a trial */
+	uint32_t unsaved; /* a bit for the number of each such directory */
 	uint64_t history;
 	struct jsl_arbiter_revision served; /* the last one that was admitted */
 };
 
-#define JSL_ARBITER_STATE_INIT ((struct jsl_arbiter_state){.dirs = {0, 1, 2, 3}})
+#define JSL_ARBITER_STATE_INIT ((struct jsl_arbiter_state){.dirs = {0, 1, 2, 3, 4}})
+
+static inline bool jsl_arbiter_is_unsaved(const struct jsl_arbiter_state *state,
+					  enum jsl_arbiter_role role)
+{
+	return (state->unsaved >> state->dirs[role] & 1) != 0;
+}
 
 /** The worker's access to the volume. */
 enum jsl_arbiter_access {
@@ -60,11 +70,13 @@ enum jsl_arbiter_access {
 	JSL_ARBITER_DELETED,   /* and then the volume is destroyed */
 };
 
-/** What the catalog says. */
+/** What the catalog and the worker say. */
 struct jsl_arbiter_view {
 	enum jsl_arbiter_access access;
 	uint64_t history;
 	struct jsl_arbiter_revision newest;
+	bool takes_snapshots;
+	bool has_room; /* on the disk, for another copy of the data */
 };
 
 /** An instance that needs the volume. The caller embeds this in its own object. */
@@ -82,6 +94,7 @@ enum jsl_arbiter_operation {
 	JSL_ARBITER_NOTHING,
 	JSL_ARBITER_RELEASE,
 	JSL_ARBITER_EXPORT,
+	JSL_ARBITER_SNAPSHOT, /* an export that yields to a release */
 	JSL_ARBITER_IMPORT,
 };
 
@@ -91,6 +104,9 @@ enum jsl_arbiter_change {
 	JSL_ARBITER_SETTLED,   /* the live directory stays as it is */
 	JSL_ARBITER_UNDONE,    /* the live directory is discarded */
 	JSL_ARBITER_SWITCHED,  /* the live directory is replaced */
+	JSL_ARBITER_STORED,    /* a snapshot has an unsaved directory */
+	JSL_ARBITER_SET_ASIDE, /* the unsaved spare directory is kept */
+	JSL_ARBITER_GIVEN_UP,  /* it will get no snapshot */
 };
 
 enum jsl_arbiter_action_kind {
@@ -112,7 +128,7 @@ enum jsl_arbiter_action_kind {
 
 	/* Tasks as in jsl/volume.h. Each ends with jsl_arbiter_task_ended(). */
 	JSL_ARBITER_MIRROR, /* from .dir to .mirror, with jsl_arbiter_step() */
-	JSL_ARBITER_READ,   /* export .dir */
+	JSL_ARBITER_READ,   /* export .dir, or store it as a snapshot */
 	JSL_ARBITER_FILL,   /* import into .dir */
 	JSL_ARBITER_CLEAR,  /* empty .dir */
 	JSL_ARBITER_CONTINUE,
@@ -130,6 +146,8 @@ struct jsl_arbiter_action {
 	struct jsl_arbiter_state state;
 	enum jsl_arbiter_change change;
 	bool has_succeeded;
+	bool has_yielded; /* FINISH: a release has ended a snapshot, which has not failed
+			   */
 };
 
 /** The steps of the operations; see arbiter.c. */
@@ -171,7 +189,7 @@ struct jsl_arbiter {
 	struct jsl_arbiter_transfer {
 		enum jsl_arbiter_operation kind; /* NOTHING: none is open */
 		enum jsl_arbiter_role source;
-		bool is_abandoned, has_ended, has_succeeded;
+		bool is_abandoned, has_ended, has_succeeded, has_yielded;
 	} transfer;
 };
 
@@ -202,6 +220,8 @@ void jsl_arbiter_abandon_pause(struct jsl_arbiter *a);
 
 /** These return false if another transfer is open. */
 bool jsl_arbiter_export(struct jsl_arbiter *a, enum jsl_arbiter_role source);
+/** @source is the live directory, or an unsaved one. */
+bool jsl_arbiter_snapshot(struct jsl_arbiter *a, enum jsl_arbiter_role source);
 bool jsl_arbiter_import(struct jsl_arbiter *a);
 /** An import that is already switching the directories still succeeds. */
 void jsl_arbiter_abandon_transfer(struct jsl_arbiter *a);

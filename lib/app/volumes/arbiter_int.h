@@ -15,6 +15,12 @@ static inline bool arbiter_has_writer(const struct jsl_arbiter *a)
 	return a->holder != NULL || a->is_locked;
 }
 
+/** True if the operation reads a copy of the data, while the writer continues. */
+static inline bool arbiter_reads(const struct jsl_arbiter *a)
+{
+	return a->operation == JSL_ARBITER_EXPORT || a->operation == JSL_ARBITER_SNAPSHOT;
+}
+
 /** True if the writer must stand still in this phase, instead of stopping. */
 static inline bool arbiter_needs_pause(const struct jsl_arbiter *a)
 {
@@ -22,7 +28,7 @@ static inline bool arbiter_needs_pause(const struct jsl_arbiter *a)
 		return false;
 	if (a->phase == JSL_ARBITER_AT_BARRIER)
 		return true;
-	return a->operation == JSL_ARBITER_EXPORT &&
+	return arbiter_reads(a) &&
 	       (a->phase == JSL_ARBITER_QUIETING || a->phase == JSL_ARBITER_FINISHING);
 }
 

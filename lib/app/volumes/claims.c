@@ -197,7 +197,7 @@ static bool allows_writer(const struct jsl_arbiter *a)
 	case JSL_ARBITER_EMPTYING:
 	case JSL_ARBITER_FILLING:
 	case JSL_ARBITER_CLEANING: return true;
-	case JSL_ARBITER_SYNCING: return a->operation == JSL_ARBITER_EXPORT;
+	case JSL_ARBITER_SYNCING: return arbiter_reads(a);
 	default: return false;
 	}
 }

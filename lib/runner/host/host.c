@@ -18,6 +18,7 @@
 #include "base/format.h"
 #include "base/log.h"
 #include "base/util.h"
+#include "base/which.h"
 #include "runner/box/box_proto.h"
 #include "runner/host/host.h"
 #include "runner/network/relay.h"
@@ -288,7 +289,7 @@ bool jsl_runner__host_find_bwrap(struct jsl_runner__host *host)
 	if (host->bwrap != NULL && access(host->bwrap, X_OK) == 0)
 		return true;
 	free(host->bwrap);
-	host->bwrap = jsl_runner__which("bwrap");
+	host->bwrap = jsl_which("bwrap");
 	return host->bwrap != NULL;
 }
 

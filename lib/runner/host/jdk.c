@@ -19,6 +19,7 @@
 #include "base/clock.h"
 #include "base/format.h"
 #include "base/util.h"
+#include "base/which.h"
 #include "runner/host/host.h"
 
 /* Of the packages junit4 and junit5, and those that they depend on. */
@@ -41,25 +42,6 @@ bool jsl_runner__junit_is_used(const struct jsl_runner__jdk *jdk)
 	return jsl_now_us() < jdk->junit_until_us;
 }
 
-char *jsl_runner__which(const char *program)
-{
-	const char *path = getenv("PATH");
-	char full[PATH_MAX];
-
-	if (path == NULL || *path == '\0')
-		path = "/usr/local/bin:/usr/bin:/bin";
-	while (*path != '\0') {
-		size_t len = strcspn(path, ":");
-		int n = snprintf(full, sizeof(full), "%.*s/%s", (int)len, path, program);
-
-		if (len > 0 && n > 0 && (size_t)n < sizeof(full) &&
-		    access(full, X_OK) == 0)
-			return realpath(full, NULL);
-		path += len + (path[len] == ':');
-	}
-	return NULL;
-}
-
 static int no_jdk(char *errmsg, size_t size, const char *program, const char *where)
 {
 	return jsl_refuse(errmsg, size, JSL_E_NO_JDK,
@@ -71,7 +53,7 @@ static int no_jdk(char *errmsg, size_t size, const char *program, const char *wh
 /** Find the home of the `java` in PATH: the directory above its bin. */
 static char *default_home(void)
 {
-	jsl_autofree char *java = jsl_runner__which("java");
+	jsl_autofree char *java = jsl_which("java");
 	char *slash;
 
 	for (int up = 0; up < 2; up++) {

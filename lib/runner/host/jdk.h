@@ -112,9 +112,6 @@ static inline uint32_t jsl_runner__jdk_feature(const struct jsl_runner__jdk *jdk
 /** True if a job with junit has requested @jdk of late. */
 bool jsl_runner__junit_is_used(const struct jsl_runner__jdk *jdk);
 
-/** The path of @program in PATH (given), or NULL. */
-char *jsl_runner__which(const char *program);
-
 /** Find the JDK called @name; NULL is the default JDK. Returns 0 or JSL_E_NO_JDK. */
 int jsl_runner__jdks_pick(struct jsl_runner__host *host, const char *name,
 			  struct jsl_runner__jdk **ret_jdk);

@@ -1,5 +1,6 @@
 # Sources of lib/runner/volume.
 lib_libjsl_internal_la_SOURCES += \
+	%D%/options.c %D%/options.h \
 	%D%/spawn.c %D%/spawn.h \
 	%D%/task.c %D%/task.h
 
@@ -9,6 +10,7 @@ pkglibexec_PROGRAMS += lib/runner/jsl-volume
 lib_runner_jsl_volume_SOURCES = \
 	%D%/helper/jsl-volume.c %D%/helper/helper.h %D%/helper/volume_proto.h \
 	%D%/helper/attributes.c \
+	%D%/helper/credentials.c \
 	%D%/helper/disk.c \
 	%D%/helper/export.c \
 	%D%/helper/import.c \
@@ -20,8 +22,13 @@ lib_runner_jsl_volume_SOURCES = \
 	%D%/helper/pax.c \
 	%D%/helper/remove.c \
 	%D%/helper/reply.c \
+	%D%/helper/restic.c %D%/helper/restic.h \
+	%D%/helper/restic_errors.c \
+	%D%/helper/snapshots.c \
 	%D%/helper/tree.c \
-	lib/base/map.c lib/base/siphash.c lib/base/utf8.c
-lib_runner_jsl_volume_CFLAGS = $(JSL_CFLAGS) $(ARCHIVE_CFLAGS) $(ZLIB_CFLAGS) -pthread
+	lib/base/dotenv.c lib/base/encoding.c lib/base/map.c lib/base/siphash.c \
+	lib/base/timestamp.c lib/base/utf8.c
+lib_runner_jsl_volume_CFLAGS = $(JSL_CFLAGS) $(ARCHIVE_CFLAGS) $(JANSSON_CFLAGS) \
+	$(ZLIB_CFLAGS) -pthread
 lib_runner_jsl_volume_LDFLAGS =
-lib_runner_jsl_volume_LDADD = $(ARCHIVE_LIBS) $(ZLIB_LIBS)
+lib_runner_jsl_volume_LDADD = $(ARCHIVE_LIBS) $(JANSSON_LIBS) $(ZLIB_LIBS)

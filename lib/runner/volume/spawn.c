@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -37,20 +38,57 @@ static bool is_sandboxed(const struct start *s)
 	return s->host->isolation != JSL_ISOLATION_NONE;
 }
 
+static bool has_remote_repository(const struct start *s)
+{
+	return s->opts->repository != NULL && s->opts->repository->location[0] != '/';
+}
+
+static void add_mount(struct start *s, const char *how, const char *path,
+		      const char *place)
+{
+	jsl_runner__args_mount(
+		&s->command, how,
+		jsl_runner__shortcut(&s->child.shortcuts, &s->host->user, path), place);
+}
+
 static void add_dirs(struct start *s)
 {
 	static const char *const places[] = JSL_VOLUME_PLACES;
-	bool writes_dir =
-		s->opts->kind == JSL_VOLUME_IMPORT || s->opts->kind == JSL_VOLUME_CLEAR;
 
-	for (size_t i = 0; i < JSL_VOLUME_DIRS && s->dirs[i] != NULL; i++) {
-		const char *from = jsl_runner__shortcut(&s->child.shortcuts,
-							&s->host->user, s->dirs[i]);
+	for (int i = 0; i < JSL_VOLUME_DIRS; i++)
+		if (s->dirs[i] != NULL)
+			add_mount(s,
+				  jsl_volume_writes(s->opts->kind, i) ? "--bind"
+								      : "--ro-bind",
+				  s->dirs[i], places[i]);
+}
 
-		jsl_runner__args_mount(&s->command,
-				       i > 0 || writes_dir ? "--bind" : "--ro-bind", from,
-				       places[i]);
-	}
+/** restic may start ssh or rclone. No directory here has the machine's secrets. */
+static void add_restic(struct start *s)
+{
+	static const char *const system[] = {"/bin",
+					     "/usr/bin",
+					     "/usr/local/bin",
+					     "/etc/hosts",
+					     "/etc/nsswitch.conf",
+					     "/etc/resolv.conf",
+					     "/etc/ssl/certs",
+					     "/usr/share/ca-certificates",
+					     "/usr/local/share/ca-certificates"};
+	static const char *const devices[] = {"/dev/null", "/dev/urandom"};
+	const struct jsl_volume_repository *r = s->opts->repository;
+	struct jsl_runner__command *c = &s->command;
+
+	jsl_runner__args(c, (const char *const[]){"--hostname", r->host, "--proc",
+						  "/proc", "--tmpfs", "/tmp", NULL});
+	jsl_runner__args_mount(c, "--symlink", JSL_VOLUME_PASSWD, "/etc/passwd");
+	for (size_t i = 0; i < JSL_COUNT(system); i++)
+		jsl_runner__args_mount(c, "--ro-bind-try", system[i], system[i]);
+	for (size_t i = 0; i < JSL_COUNT(devices); i++)
+		jsl_runner__args_mount(c, "--dev-bind", devices[i], devices[i]);
+	add_mount(s, "--ro-bind", r->restic, JSL_VOLUME_RESTIC);
+	if (r->credentials_dir != NULL)
+		add_mount(s, "--ro-bind", r->credentials_dir, r->credentials_dir);
 }
 
 /**
@@ -60,9 +98,9 @@ static void add_dirs(struct start *s)
 static void add_bwrap(struct start *s)
 {
 	static const char *const namespaces[] = {
-		"--unshare-user", "--unshare-pid", "--unshare-net", "--unshare-ipc",
-		"--unshare-uts", "--unshare-cgroup-try", "--as-pid-1",
-		"--die-with-parent", "--clearenv", "--uid", "1000", "--gid", "1000",
+		"--unshare-user", "--unshare-pid", "--unshare-ipc", "--unshare-uts",
+		"--unshare-cgroup-try", "--as-pid-1", "--die-with-parent", "--clearenv",
+		"--uid", "1000", "--gid", "1000",
 		/* These apply only to the files of the runner's user. */
 		"--cap-add", "CAP_DAC_OVERRIDE", "--cap-add", "CAP_DAC_READ_SEARCH",
 		"--cap-add", "CAP_FOWNER", NULL};
@@ -73,8 +111,12 @@ static void add_bwrap(struct start *s)
 
 	jsl_runner__arg(c, "%s", s->host->bwrap);
 	jsl_runner__args(c, namespaces);
+	if (!has_remote_repository(s))
+		jsl_runner__arg(c, "--unshare-net");
 	for (size_t i = 0; i < JSL_COUNT(libraries); i++)
 		jsl_runner__args_mount(c, "--ro-bind-try", libraries[i], libraries[i]);
+	if (s->opts->repository != NULL)
+		add_restic(s);
 	add_dirs(s);
 	jsl_runner__args(c, (const char *const[]){"--perms", "0555", "--file", NULL});
 	jsl_runner__arg(c, "%d", JSL_VOLUME_FD_SELF);
@@ -119,21 +161,67 @@ static void read_boot_id(char ret_id[JSL_VOLUME_BOOT_ID_BYTES])
 }
 
 /**
- * Fill @request. A directory that cannot be opened is noted there, so that the task
- * fails in the same way with and without a sandbox.
+ * Returns a descriptor, or -1 for a @path of NULL. A failure is noted in @request, so
+ * that the task fails in the same way with and without a sandbox.
  */
+static int open_for(struct jsl_volume_request *request, const char *path, int flags,
+		    const char *what)
+{
+	int fd = path != NULL ? open(path, flags | O_CLOEXEC) : -1;
+
+	if (path != NULL && fd < 0 && request->open_err == 0) {
+		request->open_err = (flags & O_DIRECTORY) != 0 ? -errno : -ENOKEY;
+		snprintf(request->open_message, sizeof(request->open_message),
+			 "cannot open %s: %s", what, strerror(errno));
+	}
+	return fd;
+}
+
 static void open_dirs(struct start *s, struct jsl_volume_request *request)
 {
-	for (size_t i = 0; i < JSL_VOLUME_DIRS && s->dirs[i] != NULL; i++) {
-		jsl_autoclose int fd = open(s->dirs[i], O_PATH | O_DIRECTORY | O_CLOEXEC);
+	for (size_t i = 0; i < JSL_VOLUME_DIRS; i++) {
+		jsl_autoclose int fd = open_for(request, s->dirs[i], O_PATH | O_DIRECTORY,
+						i == JSL_VOLUME_DIR_REPOSITORY
+							? "the repository"
+							: "a directory of the volume");
 
-		if (fd < 0) {
-			request->dir_err = -errno;
-			memset(s->dirs, 0, sizeof(s->dirs));
-		} else if (!is_sandboxed(s)) {
+		if (fd < 0)
+			s->dirs[i] = NULL;
+		else if (!is_sandboxed(s))
 			s->fds[JSL_VOLUME_FD_DIRS + i] = jsl_steal_fd(&fd);
-		}
 	}
+}
+
+#define COPY_TEXT(to, text) snprintf(to, sizeof(to), "%s", (text) != NULL ? (text) : "")
+
+/** The credentials travel as descriptors, so that no command line has them. */
+static void describe_restic(struct start *s, struct jsl_volume_request *request)
+{
+	const struct jsl_volume_task_opts *o = s->opts;
+	const struct jsl_volume_repository *r = o->repository;
+	struct jsl_volume_restic *to = &request->restic;
+
+	*to = (struct jsl_volume_restic){.timeout_ms = r->timeout_ms,
+					 .time_ms = o->time_ms,
+					 .digest = o->digest,
+					 .read_percent = o->read_percent,
+					 .is_urgent = o->is_urgent,
+					 .keep_last = o->keep_last,
+					 .keep_hourly = o->keep_hourly,
+					 .keep_daily = o->keep_daily,
+					 .keep_weekly = o->keep_weekly};
+	snprintf(to->program, sizeof(to->program), "%s",
+		 is_sandboxed(s) ? JSL_VOLUME_RESTIC : r->restic);
+	COPY_TEXT(to->location, r->location);
+	COPY_TEXT(to->home, r->credentials_dir);
+	COPY_TEXT(to->host, r->host);
+	COPY_TEXT(to->snapshot, o->snapshot);
+	COPY_TEXT(to->tags, o->tags);
+	s->fds[JSL_VOLUME_FD_PASSWORD] = open_for(
+		request, r->password_file, O_RDONLY | O_NONBLOCK, "the password file");
+	s->fds[JSL_VOLUME_FD_ENVIRONMENT] =
+		open_for(request, r->environment_file, O_RDONLY | O_NONBLOCK,
+			 "the environment file");
 }
 
 static int send_request(struct start *s, int control)
@@ -142,10 +230,13 @@ static int send_request(struct start *s, int control)
 					     .compression = s->opts->compression,
 					     .max_bytes = s->opts->max_bytes,
 					     .reserve_bytes = s->opts->reserve_bytes,
-					     .is_sandboxed = is_sandboxed(s)};
+					     .is_sandboxed = is_sandboxed(s),
+					     .has_dir = s->opts->dir != NULL};
 
 	read_boot_id(request.boot_id);
 	open_dirs(s, &request);
+	if (s->opts->repository != NULL)
+		describe_restic(s, &request);
 	return send(control, &request, sizeof(request), MSG_NOSIGNAL) < 0 ? -errno : 0;
 }
 
@@ -154,7 +245,7 @@ static bool is_background(const struct start *s)
 {
 	if (s->opts->kind == JSL_VOLUME_MIRROR)
 		return s->host->can_background;
-	return s->opts->kind != JSL_VOLUME_IMPORT;
+	return !jsl_volume_is_urgent(s->opts->kind, s->opts->is_urgent);
 }
 
 static enum jsl_runner__pid_ns pid_ns(const struct start *s)
@@ -227,6 +318,8 @@ int jsl_runner__volume_spawn(struct jsl_runner__volume_process *p,
 		s.dirs[JSL_VOLUME_DIR_MIRROR] = opts->mirror;
 		s.dirs[JSL_VOLUME_DIR_INDEX] = opts->index;
 	}
+	if (opts->repository != NULL && !has_remote_repository(&s))
+		s.dirs[JSL_VOLUME_DIR_REPOSITORY] = opts->repository->location;
 	for (size_t i = 0; i < JSL_VOLUME_FDS; i++)
 		s.fds[i] = -1;
 	err = open_program(&s);

@@ -9,7 +9,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -19,11 +18,11 @@
 #include <jsl/stream.h>
 
 #include "base/cleanup.h"
-#include "base/sized.h"
 #include "base/utf8.h"
 #include "base/util.h"
 #include "io/release.h"
 #include "runner/volume/helper/volume_proto.h"
+#include "runner/volume/options.h"
 #include "runner/volume/spawn.h"
 #include "runner/volume/task.h"
 
@@ -43,6 +42,7 @@ struct jsl_volume_task {
 
 	uint64_t step;	 /* the last one that was reported */
 	bool is_waiting; /* for jsl_volume_task_continue() */
+	size_t n_listed;
 	bool has_outcome;
 	struct jsl_volume_reply outcome;
 	bool has_ended, is_freed;
@@ -204,7 +204,9 @@ static void report_end(struct jsl_volume_task *t)
 						 .message = outcome.message,
 						 .bytes = outcome.bytes,
 						 .files = outcome.files,
-						 .may_be_low = outcome.may_be_low};
+						 .may_be_low = outcome.may_be_low,
+						 .snapshot = outcome.snapshot,
+						 .digest = outcome.digest};
 
 	jsl_utf8_mask_controls(outcome.message);
 	t->has_ended = true;
@@ -251,11 +253,39 @@ static bool is_expected(const struct jsl_volume_task *t, const struct jsl_volume
 {
 	uint64_t last = t->opts.kind == JSL_VOLUME_MIRROR ? JSL_VOLUME_COPIED : 0;
 
+	if (r->step == JSL_VOLUME_LISTED)
+		return t->opts.kind == JSL_VOLUME_LIST &&
+		       t->n_listed < JSL_VOLUME_SNAPSHOTS_MAX;
+	if (r->step == JSL_VOLUME_PROGRESS)
+		return true;
 	if (r->step != 0)
 		return !t->is_waiting && r->step == t->step + 1 && r->step <= last;
 	if (r->err == 0)
 		return t->step == last && t->input == NULL;
 	return r->err < 0 && r->err > INT_MIN && r->err != -EAGAIN;
+}
+
+static void take_reply(struct jsl_volume_task *t, struct jsl_volume_reply *r)
+{
+	r->message[sizeof(r->message) - 1] = '\0';
+	r->snapshot[sizeof(r->snapshot) - 1] = '\0';
+	r->snapshot[strspn(r->snapshot, JSL_RUNNER__HEX_DIGITS)] = '\0';
+	if (r->step == 0) {
+		t->outcome = *r;
+		t->has_outcome = true;
+	} else if (r->step == JSL_VOLUME_LISTED) {
+		t->n_listed++;
+		jsl_utf8_mask_controls(r->message);
+		t->opts.on_snapshot(t->opts.arg,
+				    &(struct jsl_volume_snapshot){r->snapshot, r->message,
+								  r->time_ms, r->bytes});
+	} else if (r->step != JSL_VOLUME_PROGRESS) {
+		t->step = r->step;
+		t->is_waiting = r->step != JSL_VOLUME_COPIED;
+		t->opts.on_step(t->opts.arg, (enum jsl_volume_step)r->step);
+	} else if (t->opts.on_progress != NULL) {
+		t->opts.on_progress(t->opts.arg, r->bytes, r->total_bytes);
+	}
 }
 
 static void on_control(evutil_socket_t fd, short what, void *arg)
@@ -275,37 +305,12 @@ static void on_control(evutil_socket_t fd, short what, void *arg)
 		return;
 	} else if (n != sizeof(reply) || !is_expected(t, &reply)) {
 		abort_task(t, -EPROTO, "jsl-volume belongs to another version of libjsl");
-	} else if (reply.step == 0) {
-		reply.message[sizeof(reply.message) - 1] = '\0';
-		t->outcome = reply;
-		t->has_outcome = true;
 	} else {
-		t->step = reply.step;
-		t->is_waiting = reply.step != JSL_VOLUME_COPIED;
-		t->opts.on_step(t->opts.arg, (enum jsl_volume_step)reply.step);
+		take_reply(t, &reply);
 	}
 }
 
 /* ---- the interface ---- */
-
-static bool is_absolute(const char *path)
-{
-	return path != NULL && path[0] == '/';
-}
-
-static bool is_valid(const struct jsl_volume_task_opts *o)
-{
-	if (o->kind < JSL_VOLUME_MEASURE || o->kind > JSL_VOLUME_CLEAR ||
-	    o->compression > JSL_VOLUME_ZSTD || !is_absolute(o->dir) || o->on_end == NULL)
-		return false;
-	if (o->lock_fd != -1 && (o->lock_fd < 0 || o->lock_fd > INT_MAX ||
-				 fcntl((int)o->lock_fd, F_GETFD) < 0))
-		return false;
-	if (o->kind == JSL_VOLUME_MIRROR)
-		return is_absolute(o->mirror) && is_absolute(o->index) &&
-		       o->on_step != NULL;
-	return o->kind != JSL_VOLUME_IMPORT || o->archive != NULL;
-}
 
 static void assign_events(struct jsl_volume_task *t)
 {
@@ -347,15 +352,13 @@ int jsl_runner__volume_task_new(struct jsl_volume_task **ret_t,
 				struct jsl_runner__host *host, struct jsl_list *tasks,
 				const struct jsl_volume_task_opts *given)
 {
+	struct jsl_volume_repository repository;
 	struct jsl_volume_task_opts opts;
 	struct jsl_volume_task *t;
-	int err = jsl_opts__in(&opts, sizeof(opts), given,
-			       JSL_SIZE_UP_TO(struct jsl_volume_task_opts, on_end));
+	int err = jsl_runner__volume_options(&opts, &repository, given);
 
 	if (err != 0)
 		return err;
-	if (!is_valid(&opts))
-		return -EINVAL;
 	t = calloc(1, sizeof(*t));
 	if (t == NULL)
 		return -ENOMEM;

@@ -64,6 +64,23 @@ class Volumes(unittest.TestCase):
             self.assertIn(f" /volumes/{ID}", run.requests[1].line)
             self.assertIn("add --yes", client(f"volume f {action}", VOLUME, code=2).err)
 
+    def test_latest_passes_over_the_snapshots_of_an_abandoned_directory(self) -> None:
+        listed = answer({"worker": 2, "snapshots": [
+            {"id": id * 8, "time": "2026-01-01T00:00:00Z", "current_generation": id == "b"}
+            for id in "ab"]})
+        run = client("volume f restore latest --yes", VOLUME, listed, answer({"bytes": 1}))
+        self.assertEqual({"snapshot": "b" * 8}, run.requests[2].json())
+        self.assertIn("days old", run.err)
+        self.assertIn("no snapshot c", client("volume f restore c --yes", VOLUME, listed,
+                                              code=125).err)
+
+    def test_a_move_shows_its_progress_and_its_failure(self) -> None:
+        moving = answer(FIELDS | {"move": {"worker": 3, "snapshot": None},
+                                  "progress_bytes": 3 << 20, "progress_total": 8 << 20}, 202)
+        failed = answer(FIELDS | {"move_problem": "no route"})
+        run = client("volume f move 3", VOLUME, moving, failed, terminal=True, code=125)
+        self.assertRegex(run.out, b"on the old worker: 3 MB of 8 MB.*because of no route")
+
     def test_adopt_names_the_owner(self) -> None:
         request = client("volume f adopt --owner ann", VOLUME, VOLUME).requests[1]
         self.assertEqual((f"POST /volumes/{ID}/adopt", {"owner": "ann"}),

@@ -704,7 +704,7 @@ await test("a key sees only what it may use", async () => {
 	await sees(page, "#fn-problem", "the name of a function must be");
 });
 
-await test("a volume is added, resized and exported, and outlives its function", async () => {
+await test("a volume is added, resized, restored and exported, and outlives its function", async () => {
 	await api("PUT", "functions/diary", { source: handler("diary") });
 	const page = await openAs(TOKEN, "#functions/diary/settings", { expected: /status of 40[14]/ });
 	await press(page, "Add a volume…");
@@ -715,7 +715,13 @@ await test("a volume is added, resized and exported, and outlives its function",
 	await accept(page);
 	await sees(page, "#fn-volume", "of 8 MB");
 	assert(await page.locator("#fn-schedule-card").isHidden());
+	await sees(page, "#fn-snapshots", "No snapshots yet");
+	await press(page, "Take a snapshot");
+	await sees(page, "#fn-snapshots", "On request");
 	await audit(page);
+	await page.locator("#fn-snapshots button").first().click();
+	await accept(page);
+	await sees(page, "#fn-snapshots", "Before a restore or import");
 	const [archive] = await Promise.all([page.waitForEvent("download"), press(page, "Export")]);
 	execFileSync("tar", ["-tzf", await archive.path()]);
 	await press(page, "Delete the function…");

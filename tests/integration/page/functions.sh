@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: ci plain
-# test-needs: chromium npm
+# test-needs: chromium npm restic
 # functions.sh [PATTERN]: uses the Functions view in Chromium. PATTERN selects tests of functions.mjs by name.
 . "$(dirname "$0")/../cluster.sh"
 . "$(dirname "$0")/driver.sh"

@@ -21,6 +21,10 @@ from fixture import Client, Response, wait_for
 SOURCE = Path(__file__).with_name("Ledger.java").read_text()
 
 
+def problem(response: Response) -> tuple[int, str | None]:
+    return response.status, response.json.get("code")
+
+
 class Ledger:
     def __init__(self, api: Client, name: str, **fields: Any) -> None:
         self.api, self.name = api, name
@@ -53,6 +57,32 @@ class Ledger:
     def volume(self) -> Any:
         return self.api.retry("GET", f"/volumes/{self.name}").json
 
+    def snapshot(self) -> str:
+        return str(self.api.ok("POST", f"/volumes/{self.name}/snapshots").json["snapshot"]["id"])
+
+    def snapshots(self) -> list[Any]:
+        return list(self.api.ok("GET", f"/volumes/{self.name}/snapshots").json["snapshots"])
+
+    def try_restore(self, snapshot: str, **fields: Any) -> Response:
+        return self.api.send("POST", f"/volumes/{self.name}/restore",
+                             {"snapshot": snapshot, **fields})
+
+    def restore(self, snapshot: str) -> "Ledger":
+        response = self.try_restore(snapshot)
+        assert response.status == 200, response.text
+        return self
+
+    def await_uploads(self) -> None:
+        wait_for("the pending snapshots", self.volume, lambda v: v.get("pending_snapshots") == 0)
+
+    def await_rows(self, *rows: str) -> None:
+        wait_for("the function to serve", lambda: self.call().status == 200)
+        assert self.lines() == list(rows), self.lines()
+
+    def warnings(self) -> list[Any]:
+        listed = self.api.send("GET", "/health").json.get("warnings", [])
+        return [warning for warning in listed if warning["function"] == self.name]
+
     def await_log(self, text: str) -> None:
         wait_for(f"'{text}' in the log of {self.name}",
                  lambda: self.api.retry("GET", f"/functions/{self.name}/logs").text,
@@ -60,8 +90,6 @@ class Ledger:
 
     def await_warning(self, code: str, text: str) -> None:
         def messages() -> str:
-            listed = self.api.send("GET", "/health").json.get("warnings", [])
-            return " ".join(warning["detail"] for warning in listed
-                            if (warning["function"], warning["code"]) == (self.name, code))
+            return " ".join(w["detail"] for w in self.warnings() if w["code"] == code)
 
         wait_for(f"the warning {code}", messages, lambda found: text in found)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""An ext4 file system in a file, whose power a test can cut."""
+"""A file system in a file, whose power a test can cut."""
 
 import fcntl
 import os
@@ -27,10 +27,11 @@ def restart_in_mount_namespace() -> None:
 
 
 class LoopDisk:
-    def __init__(self, directory: Path, size: str) -> None:
-        self.directory, self.image = directory, directory.with_suffix(".ext4")
+    def __init__(self, directory: Path, size: str, kind: str = "ext4") -> None:
+        self.directory, self.image = directory, directory.with_suffix(f".{kind}")
         directory.mkdir()
-        subprocess.run(["mkfs.ext4", "-q", self.image, size], check=True, stdout=subprocess.DEVNULL)
+        subprocess.check_call(["truncate", "--size", size, self.image])
+        subprocess.check_call([f"mkfs.{kind}", "-q", self.image], stdout=subprocess.DEVNULL)
 
     def devices(self) -> list[str]:
         command = ["losetup", "--noheadings", "--output", "NAME", "--associated", str(self.image)]

@@ -67,7 +67,8 @@ class Client(unittest.TestCase):
         self.assertRegex(client("volume").stdout, rb"\nused .* of 30 MB\n")
         self.assertRegex(client("volume notes resize 10").stdout, rb"\nused .* of 10 MB\n")
         wait_for("the use", lambda: "used_bytes" in api.expect(200, "GET", "/volumes/notes"))
-        self.assertRegex(client("volumes").stdout, rb"\nnotes +ready +0\.0 +10 +0% +1 +yes ")
+        self.assertRegex(client("volumes").stdout,
+                         rb"\nnotes +ready +0\.0 +10 +0% +1 +local only +yes ")
         self.assertRegex(client("functions notes").stderr,
                          rb"\nvolume_status +ready on worker 1; uses 0\.0 MB .* of 10 MB\n")
 

@@ -10,25 +10,10 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from fixture import BIN, Cluster, DevCluster, Node, wait_for
+from fixture import BIN, Cluster, DevCluster, wait_for
 from fixture.sleep import wait_for_state
 from ledger_function import Ledger
-
-
-class SeparateDisks(Cluster):
-    def arguments(self, node: Node) -> list[str]:
-        arguments = super().arguments(node)
-        arguments[arguments.index("--data-dir") + 1] = str(self.dir / node.name)
-        return arguments
-
-
-def volumes_of(peer: Node) -> Path:
-    return peer.cluster.dir / peer.name / "volumes"
-
-
-def await_rows(ledger: Ledger, *rows: str) -> None:
-    wait_for("the function to serve", lambda: ledger.call().status == 200)
-    assert ledger.lines() == list(rows), ledger.lines()
+from separate_disks import SeparateDisks, volumes_of
 
 
 class ThreePeers(unittest.TestCase):
@@ -45,7 +30,7 @@ class ThreePeers(unittest.TestCase):
         self.assertEqual(self.shop.call().status, 503)
         self.assertEqual(self.shop.try_release("v2").json["code"], "volume_unavailable")
         self.home.start()
-        await_rows(self.shop, "first")
+        self.shop.await_rows("first")
         self.assertEqual(self.shop.text(), "v1")
 
     def test_the_cluster_follows_a_moved_directory(self) -> None:
@@ -54,7 +39,7 @@ class ThreePeers(unittest.TestCase):
         shutil.rmtree(volumes_of(self.other))
         volumes_of(self.home).rename(volumes_of(self.other))
         self.cluster.start()
-        await_rows(self.shop, "first")
+        self.shop.await_rows("first")
         self.assertEqual(self.shop.volume()["worker"], self.other.id)
         self.assertEqual(self.shop.lines("hooks"), ["v1"])
 
@@ -67,7 +52,7 @@ class ThreePeers(unittest.TestCase):
         self.assertEqual(self.shop.try_release("v2").json["code"], "volume_unavailable")
         self.other.stop()
         wait_for("a release", lambda: self.shop.try_release("v2").status < 300)
-        await_rows(self.shop, "first")
+        self.shop.await_rows("first")
 
 
 class OnePeer(unittest.TestCase):
@@ -103,7 +88,7 @@ class OnePeer(unittest.TestCase):
         self.assertFalse(self.dir.exists())
         aside.rename(self.dir)
         self.cluster.start()
-        await_rows(self.shop, "first")
+        self.shop.await_rows("first")
 
     def test_a_damaged_state_is_reported_and_left_alone(self) -> None:
         self.peer.stop()
@@ -132,7 +117,7 @@ class OnePeer(unittest.TestCase):
             self.shop.await_warning("volume_full", "the disk of worker 1 is full")
             self.assertEqual(self.shop.call().status, 503)
             (disk / "filler").unlink()
-            await_rows(self.shop, "first")
+            self.shop.await_rows("first")
         finally:
             subprocess.check_call(["umount", "--lazy", disk])
 
@@ -150,11 +135,11 @@ class OnePeer(unittest.TestCase):
         self.shop.release("v2").add("second")
         wiki = Ledger(self.api, "wiki").release("v1").add("page")
         self.restore(backup)
-        await_rows(self.shop, "first", "second")
+        self.shop.await_rows("first", "second")
         self.assertEqual(self.shop.text(), "v1")
         self.assertEqual(wiki.volume()["state"], "unclaimed")
         self.api.ok("POST", "/volumes/wiki/adopt", {})
-        await_rows(wiki.release("v1", volume=None, volume_mb=None), "page")
+        wiki.release("v1", volume=None, volume_mb=None).await_rows("page")
 
 
 class Development(unittest.TestCase):
@@ -163,7 +148,7 @@ class Development(unittest.TestCase):
         self.assertEqual(shop.try_release("bad", "damage").status, 422)
         cluster.stop()
         cluster.start()
-        await_rows(shop, "first")
+        shop.await_rows("first")
         self.assertNotIn("volumes are temporary", cluster.output())
 
     def test_a_data_directory_that_only_its_owner_can_enter(self) -> None:

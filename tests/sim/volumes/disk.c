@@ -150,7 +150,10 @@ static void on_step(void *unused)
 	struct dir *d = &w.disk.dirs[t->order.dir];
 
 	(void)unused;
-	if (mishap(2)) {
+	if (w.repository_hangs && t->order.kind == JSL_ARBITER_READ &&
+	    w.worker.transfer.kind == JSL_ARBITER_SNAPSHOT) {
+		after(SECONDS, &t->life, on_step, NULL);
+	} else if (mishap(2)) {
 		end(false);
 	} else if (t->order.kind == JSL_ARBITER_MIRROR) {
 		mirror(t, t->step++);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The invariants of the data (V2 to V4). They compare the disk with a ledger of what the
- * callers have seen, and never ask the arbiter.
+ * The invariants of the data (V2 to V4, V6). They compare the disk with a ledger of what
+ * the callers have seen, and never ask the arbiter.
  */
 
 #include <string.h>
@@ -78,6 +78,22 @@ void rules_evict(const struct instance *holder, enum jsl_arbiter_operation opera
 
 /* ---- the disk ---- */
 
+static bool reads_unsaved_data(void)
+{
+	return w.worker.transfer.kind == JSL_ARBITER_SNAPSHOT &&
+	       w.worker.transfer.source != JSL_ARBITER_LIVE;
+}
+
+/* An application's unsynced writes may vanish in a power cut, but its rows may not. */
+static bool same_data(const struct data *a, const struct data *b)
+{
+	for (unsigned f = 0; f < FILES; f++)
+		if (a->files[f].origin != b->files[f].origin ||
+		    a->files[f].rows != b->files[f].rows)
+			return false;
+	return true;
+}
+
 void rules_task(const struct jsl_arbiter_action *order)
 {
 	uint32_t target = order->kind == JSL_ARBITER_MIRROR ? order->mirror : order->dir;
@@ -85,16 +101,40 @@ void rules_task(const struct jsl_arbiter_action *order)
 
 	expect(!w.disk.task.is_running, "V2: two tasks run at once");
 	expect(order->kind != JSL_ARBITER_READ ||
-		       target != state->dirs[JSL_ARBITER_SPARE] ||
+		       w.worker.transfer.source != JSL_ARBITER_LIVE ||
 		       !w.disk.task.is_disturbed,
 	       "V3: a process has written during the last pass of an export");
 	expect(order->kind == JSL_ARBITER_READ ||
-		       (target == state->dirs[JSL_ARBITER_SPARE] && !state->has_undo),
+		       (target == state->dirs[JSL_ARBITER_SPARE] && !state->has_undo) ||
+		       (target == state->dirs[JSL_ARBITER_KEPT] &&
+			order->kind == JSL_ARBITER_CLEAR),
 	       "V3: a task overwrites data that is still needed");
+	expect(order->kind == JSL_ARBITER_READ || (state->unsaved >> target & 1) == 0,
+	       "V6: a task overwrites unsaved data");
+	if (order->kind == JSL_ARBITER_READ && reads_unsaved_data())
+		expect((state->unsaved >> target & 1) != 0,
+		       "V6: a snapshot reads a directory that has no unsaved data");
+}
+
+static void review_unsaved(const struct jsl_arbiter_action *save)
+{
+	for (uint32_t dir = 0; dir < JSL_ARBITER_ROLES; dir++) {
+		bool was_unsaved = (w.disk.state.unsaved >> dir & 1) != 0;
+		bool is_unsaved = (save->state.unsaved >> dir & 1) != 0;
+
+		if (is_unsaved && !was_unsaved)
+			w.ledger.unsaved[dir] = w.disk.dirs[dir].synced;
+		if (was_unsaved && !is_unsaved && save->change == JSL_ARBITER_STORED)
+			expect(same_data(&w.worker.transfer.archive,
+					 &w.ledger.unsaved[dir]),
+			       "V6: unsaved data counts as stored, but no snapshot has "
+			       "it");
+	}
 }
 
 void rules_save(const struct jsl_arbiter_action *save)
 {
+	review_unsaved(save);
 	if (save->change == JSL_ARBITER_ARMED)
 		expect(memcmp(&dir_with(JSL_ARBITER_SPARE)->synced,
 			      &dir_with(JSL_ARBITER_LIVE)->data,
@@ -116,7 +156,8 @@ void rules_note_state(void)
 	const struct transfer *t = &w.worker.transfer;
 	struct ledger *l = &w.ledger;
 
-	if (t->kind != JSL_ARBITER_EXPORT || w.disk.state.has_undo)
+	if (t->kind == JSL_ARBITER_NOTHING || t->kind == JSL_ARBITER_IMPORT ||
+	    reads_unsaved_data() || w.disk.state.has_undo)
 		return;
 	expect(l->n_states < STATES, "an export takes too long");
 	if (l->n_states < STATES)
@@ -139,10 +180,12 @@ void rules_finish(const struct jsl_arbiter_action *finish)
 	const struct dir *live = &w.disk.dirs[w.disk.synced_state.dirs[JSL_ARBITER_LIVE]];
 
 	expect(t->kind == finish->operation, "V4: a transfer gets a second FINISH");
-	expect(finish->has_succeeded || t->is_cut || w.has_had_faults,
+	expect(finish->has_succeeded || finish->has_yielded || t->is_cut ||
+		       w.has_had_faults,
 	       "V4: a transfer fails without a fault");
-	if (t->kind == JSL_ARBITER_EXPORT) {
-		expect(!finish->has_succeeded || has_existed(&t->archive),
+	if (t->kind != JSL_ARBITER_IMPORT) {
+		expect(!finish->has_succeeded || reads_unsaved_data() ||
+			       has_existed(&t->archive),
 		       "V3: an export is no state that the data has had meanwhile");
 		return;
 	}

@@ -123,6 +123,11 @@ static bool is_destroyed(void)
 	return w.worker.is_destroyed && w.worker.transfer.kind == JSL_ARBITER_NOTHING;
 }
 
+static bool has_no_rollout(void)
+{
+	return w.leader.pending == NULL;
+}
+
 static void check_recovery(void)
 {
 	set_access(JSL_ARBITER_OPEN);
@@ -130,8 +135,13 @@ static void check_recovery(void)
 	w.gateway.answered_by = NULL;
 	if (w.leader.journal->flaw == GOOD)
 		await(is_served, "the committed revision serves no call");
+	w.repository_hangs = true;
+	volume_snapshot();
+	pass(SECONDS);
 	leader_release(NEW_VERSION, GOOD);
-	await(is_quiet, "the last rollout never ends");
+	await(has_no_rollout, "the last rollout never ends");
+	w.repository_hangs = false;
+	await(is_quiet, "the last snapshot never ends");
 	expect(w.leader.journal->serial == w.n_releases, "a good release fails");
 	await(is_served, "a good release serves no call");
 	if (w.has_had_faults)
@@ -164,6 +174,8 @@ static void act_at_random(void)
 		inject((enum fault)between(0, FAULTS - 1));
 	else if (chance(55))
 		leader_release(kind, w.is_stormy || kind == NEW_VERSION ? flaw : GOOD);
+	else if (w.takes_snapshots && chance(50))
+		volume_snapshot();
 	else if (chance(40))
 		volume_transfer(JSL_ARBITER_IMPORT, JSL_ARBITER_LIVE);
 	else if (chance(70))
@@ -218,6 +230,7 @@ static const struct story {
 	{"new_variables", JSL_ARBITER_RELEASE, VARIABLES, GOOD},
 	{"an_import", JSL_ARBITER_IMPORT, 0, GOOD},
 	{"an_export", JSL_ARBITER_EXPORT, 0, GOOD},
+	{"a_snapshot", JSL_ARBITER_SNAPSHOT, 0, GOOD},
 };
 
 static void begin_story(const struct story *s, bool is_tracing)
@@ -225,6 +238,7 @@ static void begin_story(const struct story *s, bool is_tracing)
 	world_begin(1, is_tracing);
 	w.settings.server = w.settings.hibernate = false;
 	w.settings.idle_ms = 600000;
+	w.takes_snapshots = w.has_room = true;
 	await(has_settled, "the first version serves no call");
 	w.n_steps = 0;
 	w.gateway.answered_by = NULL;

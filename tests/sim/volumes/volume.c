@@ -131,15 +131,24 @@ static void reopen(void)
 	jsl_pool_retry(w.worker.pool, w.worker.arbiter.view.newest.number);
 }
 
-void volume_transfer(enum jsl_arbiter_operation kind, enum jsl_arbiter_role source)
+static bool open_transfer(enum jsl_arbiter_operation kind, enum jsl_arbiter_role source)
 {
 	struct jsl_arbiter *a = &w.worker.arbiter;
+
+	if (kind == JSL_ARBITER_IMPORT)
+		return jsl_arbiter_import(a);
+	return kind == JSL_ARBITER_EXPORT ? jsl_arbiter_export(a, source)
+					  : jsl_arbiter_snapshot(a, source);
+}
+
+void volume_transfer(enum jsl_arbiter_operation kind, enum jsl_arbiter_role source)
+{
 	bool is_import = kind == JSL_ARBITER_IMPORT;
 
 	if (w.worker.edition == NULL || w.ledger.n_origins == IMPORTS - 1 ||
-	    !(is_import ? jsl_arbiter_import(a) : jsl_arbiter_export(a, source)))
+	    !open_transfer(kind, source))
 		return;
-	step("gateway: begins an %s", is_import ? "import" : "export");
+	step("gateway: begins operation %d on role %d", kind, source);
 	expect(w.worker.transfer.kind == JSL_ARBITER_NOTHING,
 	       "V4: two transfers are open");
 	w.worker.transfer = (struct transfer){.kind = kind,
@@ -148,6 +157,16 @@ void volume_transfer(enum jsl_arbiter_operation kind, enum jsl_arbiter_role sour
 	w.ledger.n_states = 0;
 	rules_note_state();
 	volume_wake();
+}
+
+void volume_snapshot(void)
+{
+	enum jsl_arbiter_role role = JSL_ARBITER_ROLES - 1;
+
+	while (role > JSL_ARBITER_LIVE &&
+	       !jsl_arbiter_is_unsaved(&w.worker.arbiter.state, role))
+		role--;
+	volume_transfer(JSL_ARBITER_SNAPSHOT, role);
 }
 
 void volume_cut_transfer(void)
@@ -206,7 +225,9 @@ static void carry_out(const struct jsl_arbiter_action *a)
 
 static void review_access(void)
 {
-	struct jsl_arbiter_view view = {.history = w.worker.history};
+	struct jsl_arbiter_view view = {.history = w.worker.history,
+					.takes_snapshots = w.takes_snapshots,
+					.has_room = w.has_room};
 	const struct release *newest = w.worker.edition;
 
 	if (newest != NULL) {

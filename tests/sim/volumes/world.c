@@ -86,6 +86,8 @@ static void draw_settings(void)
 	w.settings.hibernate = chance(40);
 	w.settings.min_instances = chance(20);
 	w.settings.idle_ms = chance(50) ? 600000 : (uint32_t)between(1, 1500);
+	w.takes_snapshots = chance(80);
+	w.has_room = chance(80);
 }
 
 /* The volume has the files of a first archive, and a first version is deployed. */

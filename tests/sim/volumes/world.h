@@ -3,9 +3,9 @@
 #define JSL_TESTS_VOLUMES_WORLD_H
 
 /*
- * One function with a volume, in virtual time (V2 to V4). The arbiter, the pool and the
- * rollout are the real code. host.c and volume.c connect them as lib/app/peer does. The
- * leader, the gateway, the instances and the disk are models, and rules.c checks the
+ * One function with a volume, in virtual time (V2 to V4, V6). The arbiter, the pool and
+ * the rollout are the real code. host.c and volume.c connect them as lib/app/peer does.
+ * The leader, the gateway, the instances and the disk are models, and rules.c checks the
  * data.
  */
 
@@ -162,6 +162,7 @@ struct ledger {
 	bool is_complete[IMPORTS];
 	uint64_t states[STATES]; /* hashes of the data since the export was requested */
 	size_t n_states;
+	struct data unsaved[JSL_ARBITER_ROLES]; /* of each directory, when it became so */
 };
 
 struct world {
@@ -173,6 +174,8 @@ struct world {
 
 	struct jsl_version_settings settings;
 	uint32_t cores;
+	bool takes_snapshots, has_room;
+	bool repository_hangs;		/* a snapshot makes no progress */
 	enum jsl_arbiter_access access; /* by the size and the record of the volume */
 	struct release releases[RELEASES];
 	uint64_t n_releases;
@@ -242,6 +245,8 @@ void volume_wake(void);
 void volume_claim(struct instance *i);
 struct jsl_arbiter_revision volume_revision(const struct instance *i);
 void volume_transfer(enum jsl_arbiter_operation kind, enum jsl_arbiter_role source);
+/** Take a snapshot of unsaved data, or else of the live data. */
+void volume_snapshot(void);
 void volume_cut_transfer(void);
 
 /* instance.c */

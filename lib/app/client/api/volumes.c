@@ -42,6 +42,17 @@ json_t *client_volume_try_get(const struct client *c, const char *name)
 	return json_object_get(volume, "id") != NULL ? json_incref(volume) : NULL;
 }
 
+json_t *client_snapshots_get(const struct client *c, const json_t *volume,
+			     const json_t *worker)
+{
+	jsl_autofree char *path = client_volume_path(volume, "/snapshots");
+	client_autoreply struct client_reply reply = {0};
+
+	client_add_parameter(&path, "worker", worker);
+	client_send(c, (struct client_request){.path = path}, NULL, NULL, &reply);
+	return client_answer(c, &reply, client_string(volume, "name", ""), "snapshots");
+}
+
 char *client_volume_path(const json_t *volume, const char *rest)
 {
 	jsl_autofree char *id = client_escape(client_string(volume, "id", ""));

@@ -22,4 +22,8 @@ json_t *client_volume_try_get(const struct client *c, const char *name);
 /** The path of the described @volume, and then @rest (given). */
 char *client_volume_path(const json_t *volume, const char *rest);
 
+/** The response with the snapshots of @volume (given), or NULL. @worker may be NULL. */
+json_t *client_snapshots_get(const struct client *c, const json_t *volume,
+			     const json_t *worker);
+
 #endif

@@ -166,10 +166,9 @@ static void mention_volumes(const struct client *c)
 	size_t n = json_array_size(json_object_get(list, "volumes"));
 
 	if (n > 0)
-		client_complain(
-			"the backup does not contain the data of %zu volume%s; save "
-			"each with jsl-client volume NAME export FILE",
-			n, plural(n));
+		client_complain("the backup does not contain the data of %zu volume%s; "
+				"jsl-client volumes shows where the snapshots are",
+				n, plural(n));
 }
 
 static int report(const struct client *c, const struct download *d)

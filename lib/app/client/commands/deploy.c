@@ -27,6 +27,7 @@
 #include "app/client/input/statement.h"
 #include "app/client/output/changes.h"
 #include "app/client/output/deployment.h"
+#include "app/client/output/snapshot.h"
 #include "app/client/project/stale.h"
 #include "base/cleanup.h"
 
@@ -446,6 +447,17 @@ int client_deploy(const struct client *c, const struct client_line *line)
 
 /* ---- rollback ---- */
 
+static void mention_snapshot(const struct client *c, const char *name,
+			     const struct client_reply *reply)
+{
+	json_auto_t *function = client_reply_json(reply);
+
+	if (json_object_get(function, "volume") != NULL)
+		client_snapshot_print_for_rollback(
+			c, name,
+			json_integer_value(json_object_get(function, "restored")));
+}
+
 int client_rollback(const struct client *c, const struct client_line *line)
 {
 	const char *name = line->words[1];
@@ -466,6 +478,8 @@ int client_rollback(const struct client *c, const struct client_line *line)
 	if (client_lacks_route(&reply))
 		return refuse_old_gateway(c, "roll back", "deploy the older code again");
 	r = print_outcome(&rollout, body, &reply, NULL, NULL);
+	if (r == 0)
+		mention_snapshot(c, name, &reply);
 	if (reply.status == 404 && line->n_words == 2 &&
 	    name[strspn(name, "0123456789")] == '\0')
 		client_complain("to choose a version, name the function too: jsl-client "

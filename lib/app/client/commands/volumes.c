@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* jsl-client volumes and volume. The export and the import are in volume_archive.c. */
+/* jsl-client volumes and volume. volume_archive.c and snapshots.c have further actions.
+ */
 
 #include "config.h"
 
@@ -13,6 +14,7 @@
 #include "app/client/cli/help.h"
 #include "app/client/commands/commands.h"
 #include "app/client/commands/consent.h"
+#include "app/client/commands/snapshots.h"
 #include "app/client/commands/volume_archive.h"
 #include "app/client/output/volume.h"
 #include "base/cleanup.h"
@@ -110,6 +112,11 @@ static const struct action {
 	const char *argument; /* an example with a space before it; "" if it takes none */
 	uint64_t groups;      /* of options */
 } actions[] = {
+	{"snapshot", client_snapshot, "", CLIENT_JSON | CLIENT_IF_CHANGED},
+	{"snapshots", client_snapshots, "", CLIENT_JSON | CLIENT_WORKER},
+	{"restore", client_volume_restore, " latest",
+	 CLIENT_JSON | CLIENT_YES | CLIENT_ACCEPT_LOSS | CLIENT_WORKER},
+	{"move", client_volume_move, " 2", CLIENT_JSON},
 	{"export", client_volume_export, " data.tar.gz", CLIENT_DATA},
 	{"import", client_volume_import, " data.tar.gz", CLIENT_JSON | CLIENT_YES},
 	{"resize", resize, " 2048", CLIENT_JSON},
@@ -141,8 +148,8 @@ static int refuse_action(const struct client_line *line)
 		jsl_nearest_offer(&nearest, actions[i].name);
 	suggestion = client_suggestion("", nearest.name);
 	client_complain(
-		"'%s' is not export, import, resize, adopt or delete%s (see volume "
-		"--help)",
+		"'%s' is not snapshot, snapshots, restore, move, export, import, resize, "
+		"adopt or delete%s (see volume --help)",
 		line->words[2], suggestion);
 	return CLIENT_EXIT_USAGE;
 }

@@ -7,9 +7,11 @@
 
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
+#include "app/client/output/snapshot.h"
 #include "app/client/output/table.h"
 #include "app/client/output/volume.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 
 #define MB	     1048576.0
 #define NAME_COLUMNS 10
@@ -22,6 +24,7 @@ static const struct client_table volume_table = {
 		{"SIZE_MB", "volume_mb", CLIENT_CELL_PLAIN, 0},
 		{"USE", "use", CLIENT_CELL_PLAIN, 0},
 		{"WORKER", "worker", CLIENT_CELL_PLAIN, 0},
+		{"SNAPSHOTS", "snapshots", CLIENT_CELL_PLAIN, 0},
 		{"DEPLOYED", "deployed", CLIENT_CELL_PLAIN, 0},
 		{"OWNER", "owner", CLIENT_CELL_PLAIN, 0},
 		{"ID", "id", CLIENT_CELL_PLAIN, 0},
@@ -79,13 +82,24 @@ char *client_volume_summary(const json_t *volume)
 			     worker_of(volume, worker), use);
 }
 
+/* NULL if the worker has not reported it. */
+static const char *repository_of(const json_t *volume)
+{
+	const char *repository = client_string(volume, "repository", NULL);
+
+	return repository != NULL && strcmp(repository, "local") == 0 ? "local only"
+								      : repository;
+}
+
 static void print_problem(const json_t *volume)
 {
-	const char *problem = client_string(volume, "problem", NULL);
+	static const char *const fields[] = {"problem", "snapshot_problem"};
 
-	if (problem != NULL)
-		client_complain("warning: %s: %s", client_string(volume, "name", ""),
-				problem);
+	for (size_t i = 0; i < JSL_COUNT(fields); i++)
+		if (client_string(volume, fields[i], NULL) != NULL)
+			client_complain("warning: %s: %s",
+					client_string(volume, "name", ""),
+					client_string(volume, fields[i], ""));
 }
 
 int client_volumes_print(const struct client *c, const json_t *volumes)
@@ -97,6 +111,7 @@ int client_volumes_print(const struct client *c, const json_t *volumes)
 	for (size_t i = 0; !c->json && i < json_array_size(rows); i++) {
 		json_t *row = json_array_get(rows, i);
 
+		json_object_set_new(row, "snapshots", json_string(repository_of(row)));
 		if (!is_measured(row))
 			continue;
 		json_object_set_new(row, "used_mb",
@@ -129,6 +144,33 @@ static void print_time(const json_t *volume, const char *field, const char *rema
 	print_line(field, text);
 }
 
+static void print_snapshots(const json_t *volume)
+{
+	const json_t *last = json_object_get(volume, "last_snapshot");
+	jsl_autofree char *summary = last != NULL ? client_snapshot_summary(last) : NULL;
+	jsl_autofree char *text = NULL;
+
+	if (repository_of(volume) != NULL)
+		text = client_format("%s%s%s", repository_of(volume),
+				     last != NULL ? "; the last one is " : "",
+				     last != NULL ? summary : "");
+	print_line("snapshots", text);
+}
+
+static void print_move(const json_t *volume)
+{
+	const json_t *move = json_object_get(volume, "move");
+	const char *problem = client_string(volume, "move_problem", NULL);
+	jsl_autofree char *text = NULL;
+	char worker[CLIENT_ID_MAX];
+
+	if (move != NULL)
+		text = client_format("to worker %s", worker_of(move, worker));
+	else if (problem != NULL)
+		text = client_format("failed because of %s", problem);
+	print_line("move", text);
+}
+
 int client_volume_print(const struct client *c, const json_t *volume)
 {
 	jsl_autofree char *use = use_of(volume);
@@ -150,10 +192,13 @@ int client_volume_print(const struct client *c, const json_t *volume)
 		   json_is_true(json_object_get(volume, "deployed")) ? "yes" : "no");
 	print_line("used", use);
 	print_line("copies", number(volume, "copy_bytes") > 0 ? copies : NULL);
+	print_snapshots(volume);
+	print_move(volume);
 	print_time(volume, "created", "");
 	print_time(volume, "discarded",
 		   ", by a failed release (export --data discarded)");
-	print_time(volume, "replaced", ", by an import (export --data replaced)");
+	print_time(volume, "replaced",
+		   ", by an import or restore (export --data replaced)");
 	if (client_flush() != 0)
 		return CLIENT_EXIT_CLUSTER;
 	print_problem(volume);

@@ -28,7 +28,7 @@ struct jsl_version_settings jsl_version_settings_of(const Store__Endpoint *e)
 	JSL_FIELDS_EACH_SETTING(COPY)
 	if (e->volume != NULL) {
 		s.volume = e->volume->id;
-		s.worker = e->volume->worker;
+		s.worker = e->volume->move == NULL ? e->volume->worker : JSL_NO_WORKER;
 	}
 	s.concurrency = (uint32_t)jsl_max(s.concurrency, 1);
 	/* A leader of 0.3 does not say who has `hosting`, except that servers need it. */

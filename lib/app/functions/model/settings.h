@@ -10,6 +10,8 @@
 
 #include "app/store/model/codec.h"
 
+#define JSL_NO_WORKER UINT64_MAX /* of a volume that is being moved (V7) */
+
 struct jsl_version_settings {
 	uint64_t number;  /* identifies the version, and is never used again */
 	uint64_t version; /* as in NAME@VERSION */

@@ -546,6 +546,16 @@ void jsl_router_probed(struct jsl_router *r, uint64_t now_us, uint64_t worker,
 				   now_us, worker, answer);
 }
 
+void jsl_router_describe(struct jsl_router *r, const struct jsl_version_settings *version)
+{
+	struct jsl_map_node *node =
+		jsl_map_get(&r->seatings, jsl_key_u64(version->number));
+
+	if (node != NULL)
+		jsl_seating_describe(jsl_container_of(node, struct jsl_seating, node),
+				     version);
+}
+
 void jsl_router_set_leaderless(struct jsl_router *r, bool leaderless)
 {
 	r->leaderless = leaderless;

@@ -137,6 +137,10 @@ void jsl_router_probed(struct jsl_router *r, uint64_t now_us, uint64_t worker,
  */
 void jsl_router_set_leaderless(struct jsl_router *r, bool leaderless);
 
+/** The calls that wait for @version follow these settings, such as a new worker. */
+void jsl_router_describe(struct jsl_router *r,
+			 const struct jsl_version_settings *version);
+
 /** Begin @c, which is borrowed until it ends. Returns 0 or -ENOMEM. */
 int jsl_router_call(struct jsl_router *r, uint64_t now_us,
 		    const struct jsl_version_settings *version,

@@ -176,6 +176,12 @@ static struct audit describe_volume(const Store__RpcRequest *q)
 	} else if (q->kind == JSL_STORE_RPC(ADOPT_VOLUME)) {
 		a.verb = "adopted";
 		fields = json_pack("{s:s?}", "owner", q->key_name);
+	} else if (q->kind == JSL_STORE_RPC(MOVE_VOLUME)) {
+		a.verb = "sent to another worker";
+		fields = json_pack("{s:o}", "worker", jsl_json_integer(q->worker));
+	} else if (q->kind == JSL_STORE_RPC(RECOVER_VOLUME)) {
+		a.verb = "declared lost";
+		fields = json_pack("{s:s}", "snapshot", q->snapshot);
 	}
 	if (fields != NULL)
 		a.fields = json_dumps(fields, JSL_JSON_FLAGS);
@@ -211,6 +217,8 @@ static struct audit describe(const Store__RpcRequest *q)
 		return (struct audit){.subject = "alias", .verb = "deleted"};
 	case JSL_STORE_RPC(RESIZE_VOLUME):
 	case JSL_STORE_RPC(DELETE_VOLUME):
+	case JSL_STORE_RPC(MOVE_VOLUME):
+	case JSL_STORE_RPC(RECOVER_VOLUME):
 	case JSL_STORE_RPC(ADOPT_VOLUME): return describe_volume(q);
 	case JSL_STORE_RPC(DELETE_KEY):
 		return (struct audit){.subject = "key", .verb = "deleted"};

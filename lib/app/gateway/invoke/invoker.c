@@ -37,6 +37,7 @@ struct jsl_invoker {
 	struct jsl_list calls; /* those that the router has */
 	struct jsl_list ended; /* calls whose callbacks wait for the loop */
 	struct jsl_list queries;
+	struct jsl_catalog_observer observer; /* only with opts.store */
 };
 
 struct jsl_invocation {
@@ -443,6 +444,20 @@ void jsl_invoker_changed(struct jsl_invoker *v)
 	wake(v);
 }
 
+/* V7: the calls that wait for a volume follow it to its new worker. */
+static void on_endpoint(void *arg, uint64_t number)
+{
+	struct jsl_invoker *v = arg;
+	const Store__Endpoint *e =
+		jsl_catalog_get(jsl_store_client_catalog(v->opts.store), number);
+	struct jsl_version_settings version;
+
+	if (e == NULL || e->volume == NULL)
+		return;
+	version = jsl_version_settings_of(e);
+	jsl_router_describe(v->router, &version);
+}
+
 bool jsl_invoker_has_worker(struct jsl_invoker *v)
 {
 	pump(v, jsl_now_us());
@@ -542,6 +557,9 @@ int jsl_invoker_new(struct jsl_invoker **ret_invoker, const struct jsl_invoker_o
 	jsl_list_init(&v->calls);
 	jsl_list_init(&v->ended);
 	jsl_list_init(&v->queries);
+	v->observer = (struct jsl_catalog_observer){.on_change = on_endpoint, .arg = v};
+	if (opts->store != NULL)
+		jsl_catalog_observe(jsl_store_client_catalog(opts->store), &v->observer);
 	v->router = jsl_router_new(0); /* no client chooses the keys of its tables */
 	v->timer = evtimer_new(opts->base, on_timer, v);
 	if (v->router == NULL || v->timer == NULL) {
@@ -556,6 +574,8 @@ void jsl_invoker_free(struct jsl_invoker *v)
 {
 	if (v == NULL)
 		return;
+	if (v->opts.store != NULL)
+		jsl_catalog_unobserve(&v->observer);
 	jsl_list_foreach_safe (it, &v->calls)
 		jsl_invoker_cancel(invocation_of(it));
 	jsl_list_foreach_safe (it, &v->ended)

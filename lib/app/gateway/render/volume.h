@@ -12,4 +12,9 @@ json_t *jsl_render_volume(const Store__VolumeView *view);
 /** Adds the fields of its volume to the function *@o, as jsl_json_set() would. */
 void jsl_render_volume_of_function(json_t **o, const Store__VolumeView *view);
 
+/** The id and the time of @s. */
+json_t *jsl_render_snapshot(const Store__VolumeSnapshot *s);
+/** An entry in the list of a volume that has this @generation. */
+json_t *jsl_render_listed_snapshot(const Store__VolumeSnapshot *s, uint64_t generation);
+
 #endif

@@ -3,9 +3,9 @@
 #define JSL_GATEWAY_VOLUMES_ARCHIVES_H
 
 /*
- * The export and the import of a volume (V4). The leader checks the caller and names the
- * worker. The HTTP server and the node then move the archive as a stream, so a failure at
- * either end never looks like a complete archive at the other.
+ * The export and the import of a volume (V4). The HTTP server and the node move the
+ * archive as a stream, so a failure at either end never looks like a complete archive at
+ * the other.
  */
 
 #include "app/gateway/core/exchange.h"

@@ -22,6 +22,12 @@ const struct jsl_field jsl_fields_adopt_volume[] = {
 	{0},
 };
 
+const struct jsl_field jsl_fields_move_volume[] = {
+	{"worker", .kind = JSL_FIELD_NUMBER, .required = true, .min = 1,
+	 .max = INT64_MAX},
+	{0},
+};
+
 /* An id has the form of a name too. */
 static bool read_name(struct jsl_exchange *x, struct jsl_reader *r, Store__RpcRequest *q)
 {
@@ -110,4 +116,33 @@ void jsl_api_adopt_volume(struct jsl_exchange *x, struct jsl_reader *r)
 	if (q.key_name != NULL && strcmp(q.key_name, JSL_STORE_ADMIN_NAME) == 0)
 		q.key_name = NULL;
 	jsl_audit_rpc(x, &q, show_one);
+}
+
+/* ---- moving ---- */
+
+static void show_move(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	jsl_exchange_respond(x, 202, jsl_render_volume(reply->volumes[0]));
+}
+
+void jsl_volume_begin_move(struct jsl_exchange *x, struct jsl_reader *r,
+			   Store__RpcRequest *q)
+{
+	if (read_name(x, r, q))
+		jsl_audit_rpc(x, q, show_move);
+}
+
+void jsl_api_move_volume(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	Store__RpcRequest q = STORE__RPC_REQUEST__INIT;
+	struct jsl_bytes body;
+
+	q.kind = JSL_STORE_RPC(MOVE_VOLUME);
+	if (!jsl_exchange_text(x, r, &body))
+		return;
+	if (body.len == 0)
+		jsl_reader_refuse(r, 400,
+				  "the body must name a worker, as in {\"worker\":2}");
+	else if (jsl_reader_json(r, jsl_fields_move_volume, &q.base, body))
+		jsl_volume_begin_move(x, r, &q);
 }

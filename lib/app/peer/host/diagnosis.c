@@ -180,6 +180,9 @@ static void examine_minimum(struct diagnosis *d, uint64_t now_us,
 void diagnosis_examine(struct diagnosis *d, uint64_t now_us,
 		       const struct diagnosis_facts *facts)
 {
+	if (facts->snapshots != NULL)
+		report(d, facts->endpoint, facts->snapshots->code, "%s",
+		       facts->snapshots->text);
 	if (facts->volume != NULL)
 		report(d, facts->endpoint, facts->volume->code, "%s",
 		       facts->volume->text);

@@ -19,7 +19,7 @@ struct diagnosis_facts {
 	enum jsl_status status; /* of its last instance that has failed */
 	bool health_path_fails; /* in an instance that is not stopping */
 	bool lacks_worker;	/* it has a minimum, and no member can host it */
-	const struct peer_volume_problem *volume; /* NULL: it has none */
+	const struct peer_volume_problem *volume, *snapshots; /* NULL: it has none */
 };
 
 /** Set `worker`, and leave the rest zero. */

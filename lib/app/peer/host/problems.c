@@ -116,11 +116,14 @@ static void examine(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 {
 	const struct host_version *v = host__version(h, e->number);
 	struct diagnosis_facts facts = {.endpoint = e, .lacks_worker = lacks_worker};
-	struct peer_volume_problem problem;
+	bool has_volume = e->volume != NULL && e->volume->worker == h->owner->self->id;
+	struct peer_volume_problem of_volume, of_snapshots;
 
-	if (e->volume != NULL && e->volume->worker == h->owner->self->id &&
-	    peer_volumes_problem(h->volumes, e->volume, &problem))
-		facts.volume = &problem;
+	if (has_volume && peer_volumes_problem(h->volumes, e->volume, &of_volume))
+		facts.volume = &of_volume;
+	if (has_volume &&
+	    peer_volumes_snapshot_problem(h->volumes, e->volume, &of_snapshots))
+		facts.snapshots = &of_snapshots;
 	if (v != NULL) {
 		facts.pool = jsl_pool_version_info(h->pool, e->number);
 		facts.status = v->status;

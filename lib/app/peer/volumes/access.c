@@ -35,9 +35,14 @@ static void keep_record(struct peer_volume *v, const Store__Volume *record)
 	copy = jsl_store_copy(&record->base);
 	if (copy == NULL)
 		return;
+	if (v->record != NULL && v->record->generation != record->generation) {
+		if (v->job.kind >= VOLUME_JOB_DEPART)
+			volume__cancel_job(v);
+		v->move = (struct volume_move){0};
+	}
 	jsl_store_release(v->record);
 	v->record = copy;
-	v->writer.is_dirty |= v->damage == 0 && !v->is_doomed;
+	volume__mark_dirty(v);
 }
 
 __attribute__((format(printf, 3, 4))) static enum jsl_arbiter_access
@@ -61,8 +66,9 @@ static enum jsl_arbiter_access access_by_disk(struct peer_volume *v)
 		return bar(
 			v, JSL_ARBITER_CLOSED,
 			"the files of the volume on worker %" PRIu64 " are %s; put its "
-			"directory %016" PRIx64 " back and restart the worker, or delete "
-			"the volume",
+			"directory %016" PRIx64 " back and restart the worker, or move "
+			"the rest of it away, restart, and restore a snapshot with "
+			"--accept-loss",
 			worker, v->damage == -ENOENT ? "incomplete" : "damaged", v->id);
 	if (v->writer.err != 0)
 		return bar(v, JSL_ARBITER_NO_STARTS,
@@ -86,20 +92,24 @@ static enum jsl_arbiter_access access_by_disk(struct peer_volume *v)
 	return JSL_ARBITER_OPEN;
 }
 
-static enum jsl_arbiter_access access_of(struct peer_volume *v,
-					 const Store__Volume *record)
+static enum jsl_arbiter_access
+access_of(struct peer_volume *v, const Store__Volume *record, enum jsl_copy_role role)
 {
 	const Store__DiskVolumes *records = jsl_catalog_volumes(v->all->catalog);
 	uint64_t worker = v->all->owner->self->id;
 
 	if (records == NULL)
 		return JSL_ARBITER_UNKNOWN;
-	if (record == NULL)
-		return bar(
-			v, JSL_ARBITER_CLOSED,
-			"the cluster has no record of the volume; an administrator can "
-			"adopt or delete it");
-	if (record->state == STORE__VOLUME__STATE__DELETING && !records->has_duplicate)
+	v->is_unclaimed = role == JSL_COPY_UNKNOWN;
+	if (v->is_unclaimed)
+		return bar(v, JSL_ARBITER_CLOSED, "%s",
+			   record == NULL ? "the cluster has no record of the volume; an "
+					    "administrator can adopt or delete it"
+					  : "this is an old copy of the volume; an "
+					    "administrator can export or delete it");
+	v->keeps_repository = role == JSL_COPY_OBSOLETE;
+	if ((v->keeps_repository || record->state == STORE__VOLUME__STATE__DELETING) &&
+	    !records->has_duplicate)
 		return bar(v, JSL_ARBITER_DELETED, "the volume is being deleted");
 	if (records->has_duplicate)
 		return bar(v, JSL_ARBITER_NO_STARTS,
@@ -107,6 +117,8 @@ static enum jsl_arbiter_access access_of(struct peer_volume *v,
 			   " have copies of the same "
 			   "directory of volumes; stop one of them, and remove its copy",
 			   worker, records->duplicate);
+	if (record->move != NULL)
+		return bar(v, JSL_ARBITER_CLOSED, "the volume is being moved");
 	if (record->state != STORE__VOLUME__STATE__READY || record->worker != worker)
 		return JSL_ARBITER_UNKNOWN;
 	return access_by_disk(v);
@@ -123,21 +135,57 @@ static struct jsl_arbiter_revision newest_revision(const struct peer_volume *v)
 	return (struct jsl_arbiter_revision){e->number, e->revision};
 }
 
+/* A catalog from before the end of a move must not make its target receive again. */
+static enum jsl_copy_role role_of(const struct peer_volume *v,
+				  const Store__Volume *record)
+{
+	uint64_t disk = v->all->disk.id;
+	enum jsl_copy_role role;
+
+	if (record == NULL)
+		return JSL_COPY_UNKNOWN;
+	if (v->record == NULL)
+		return record->disk == disk ? JSL_COPY_CURRENT : JSL_COPY_UNKNOWN;
+	role = jsl_copy_role_of(record, disk, v->record->generation);
+	return role == JSL_COPY_TARGET && !volume_is_arriving(v) ? JSL_COPY_UNKNOWN
+								 : role;
+}
+
+const char *volume__obstacle_to_job(const struct peer_volume *v,
+				    const struct volume_job *job)
+{
+	if (v->damage == 0 &&
+	    (job->kind >= VOLUME_JOB_DEPART || (job->is_of_old_copy && v->is_unclaimed)))
+		return NULL;
+	if (v->obstacle[0] != '\0' && !v->is_full)
+		return v->obstacle;
+	if (v->arbiter.view.access == JSL_ARBITER_UNKNOWN)
+		return "the worker does not have the latest state of the volume; try "
+		       "again";
+	return NULL;
+}
+
 void volume__review_access(struct peer_volume *v, const Store__Volume *record)
 {
 	bool was_barred = v->obstacle[0] != '\0';
+	enum jsl_copy_role role = role_of(v, record);
 	struct jsl_arbiter_view view = {.history = v->all->history};
 
-	if (record != NULL && v->record != NULL &&
-	    record->generation != v->record->generation)
-		record = NULL;
-	if (record != NULL)
+	if (role == JSL_COPY_CURRENT)
 		keep_record(v, record);
 	v->obstacle[0] = '\0';
-	v->is_full = false;
-	view.access = access_of(v, v->record != NULL ? record : NULL);
+	v->is_full = v->is_unclaimed = false;
+	view.access = access_of(v, record, v->record != NULL ? role : JSL_COPY_UNKNOWN);
+	view.takes_snapshots = volume_repositories_are_usable(&v->all->repositories) &&
+			       !volume_is_arriving(v);
+	view.has_room = v->state.unsaved != 0 &&
+			volumes__free_bytes(v->all) / 2 > volume__used_bytes(v);
 	view.newest = newest_revision(v);
 	jsl_arbiter_set_view(&v->arbiter, &view);
+	volume__review_move(v, view.access == JSL_ARBITER_CLOSED && !v->is_unclaimed &&
+					       record->move != NULL
+				       ? record
+				       : NULL);
 	if (was_barred && view.access == JSL_ARBITER_OPEN)
 		v->all->callbacks->on_reopen(v->all->arg, view.newest.number);
 }

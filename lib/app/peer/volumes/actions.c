@@ -11,7 +11,6 @@
 
 #include "app/peer/volumes/volumes_int.h"
 #include "base/cleanup.h"
-#include "base/clock.h"
 #include "base/util.h"
 
 #define LOCK_POLL_US   UINT64_C(20000)
@@ -43,6 +42,7 @@ static void grant(struct peer_volume *v, struct peer_claim *c, uint32_t dir)
 	if (r == 0)
 		r = mount(v, c, dir);
 	v->measured_cpu_us = 0;
+	v->step.had_writer = v->snapshots.agenda.may_have_changed = true;
 	if (r == 0)
 		v->all->callbacks->on_grant(c);
 	if (r == 0 || r == -ESHUTDOWN)
@@ -68,8 +68,10 @@ static void evict(const struct peer_volume *v, const struct jsl_arbiter_action *
 	if (a->operation == JSL_ARBITER_NOTHING)
 		v->all->callbacks->on_refuse(c, v->obstacle);
 	else if (a->operation == JSL_ARBITER_IMPORT)
-		v->all->callbacks->on_evict(c,
-					    "an import replaces the data of its volume");
+		v->all->callbacks->on_evict(
+			c, v->step.kind == VOLUME_STEP_IMPORT
+				   ? "an import replaces the data of its volume"
+				   : "a restore replaces the data of its volume");
 	else
 		v->all->callbacks->on_evict(c, "a release needs its volume");
 }
@@ -87,8 +89,8 @@ static void on_paused(void *arg)
 /* An instance that has ended needs no pause, and its claim is dropped soon. */
 static void pause_holder(struct peer_volume *v, struct peer_claim *c, uint64_t now_us)
 {
-	v->transfer.pause_us = jsl_max(v->transfer.pause_us, FIRST_PAUSE_US);
-	v->pause_end_us = now_us + v->transfer.pause_us;
+	v->step.pause_us = jsl_max(v->step.pause_us, FIRST_PAUSE_US);
+	v->pause_end_us = now_us + v->step.pause_us;
 	(void)jsl_instance_pause(c->jvm, on_paused, v);
 }
 
@@ -97,8 +99,8 @@ static void abandon_pause(struct peer_volume *v)
 	volume__note(v,
 		     "a copy of the volume needed more than a pause of %" PRIu64
 		     " s; the next attempt may pause the instance for twice as long",
-		     v->transfer.pause_us / 1000000);
-	v->transfer.pause_us *= 2;
+		     v->step.pause_us / 1000000);
+	v->step.pause_us *= 2;
 	v->pause_end_us = UINT64_MAX;
 	jsl_arbiter_abandon_pause(&v->arbiter);
 }
@@ -125,13 +127,14 @@ static void poll_locks(struct peer_volume *v)
 
 static void save(struct peer_volume *v, const struct jsl_arbiter_action *a)
 {
+	volume__note_unsaved(v, a);
 	v->state = a->state;
 	v->writer.is_dirty = v->writer.is_awaited = true;
-	if (a->change == JSL_ARBITER_SWITCHED)
-		v->replaced_ms = jsl_wall_us() / 1000;
+	if (a->change == JSL_ARBITER_SWITCHED && !volume_is_arriving(v))
+		v->replaced_ms = volume_now_ms();
 	if (a->change != JSL_ARBITER_UNDONE)
 		return;
-	v->discarded_ms = jsl_wall_us() / 1000;
+	v->discarded_ms = volume_now_ms();
 	volume__note(v,
 		     "a release has not finished, so the volume has its data from before "
 		     "that release again");
@@ -165,7 +168,7 @@ static void carry_out(struct peer_volume *v, uint64_t now_us,
 	case JSL_ARBITER_CLEAR: volume__start_task(v, a); break;
 	case JSL_ARBITER_CONTINUE: jsl_volume_task_continue(v->task.running); break;
 	case JSL_ARBITER_CANCEL: jsl_volume_task_cancel(v->task.running); break;
-	case JSL_ARBITER_FINISH: volume__finish_transfer(v, a); break;
+	case JSL_ARBITER_FINISH: volume__finish_step(v, a); break;
 	case JSL_ARBITER_DESTROY: v->is_doomed = true; break;
 	}
 }

@@ -30,13 +30,15 @@
 #define PART	       "part" /* a file until it is renamed */
 #define NEW	       ".new" /* ends the name of a volume until it is complete */
 #define CHECKSUM_BYTES sizeof(uint64_t)
+#define PASSWORD_BYTES 32
 #define STATE_MAX      4096 /* bytes */
 #define NAMES_MAX      64   /* bytes that a path has beyond the disk's directory */
 
 /* The key of the checksum names the format. */
 static const uint8_t format_key[16] = "jsl volume 1";
 
-static const char *const dir_names[VOLUME_DIRS] = {"0", "1", "2", "3", "index"};
+static const char *const dir_names[VOLUME_REPOSITORY] = {"0", "1", "2",
+							 "3", "4", "index"};
 
 /* ---- files and directories ---- */
 
@@ -182,6 +184,26 @@ void volume_disk_close(struct volume_disk *disk)
 	free(jsl_steal(&disk->dir));
 }
 
+int volume_disk_prepare_repositories(const struct volume_disk *disk)
+{
+	char path[PATH_MAX], text[2 * PASSWORD_BYTES + 2];
+	uint8_t bytes[PASSWORD_BYTES];
+	int r;
+
+	snprintf(path, sizeof(path), "%s/" VOLUME_REPOSITORIES "/" VOLUME_PASSWORD,
+		 disk->dir);
+	if (access(path, F_OK) == 0)
+		return 0;
+	*strrchr(path, '/') = '\0';
+	evutil_secure_rng_get_bytes(bytes, sizeof(bytes));
+	jsl_hex(bytes, sizeof(bytes), text);
+	strcat(text, "\n");
+	r = make_dir(path);
+	if (r == 0)
+		r = replace_file(path, VOLUME_PASSWORD, text, strlen(text));
+	return r < 0 ? r : sync_dir(disk->dir);
+}
+
 int volume_disk_list(const struct volume_disk *disk, int (*found)(void *arg, uint64_t id),
 		     void *arg)
 {
@@ -206,14 +228,18 @@ int volume_disk_list(const struct volume_disk *disk, int (*found)(void *arg, uin
 const char *volume_dir(const struct volume_disk *disk, uint64_t id, uint32_t dir,
 		       char ret_path[PATH_MAX])
 {
-	return path_of(disk, id, "", dir_names[dir], ret_path);
+	if (dir != VOLUME_REPOSITORY)
+		return path_of(disk, id, "", dir_names[dir], ret_path);
+	snprintf(ret_path, PATH_MAX, "%s/" VOLUME_REPOSITORIES "/" ID_FORMAT, disk->dir,
+		 id);
+	return ret_path;
 }
 
 int volume_check_dirs(const struct volume_disk *disk, uint64_t id)
 {
 	char path[PATH_MAX];
 
-	for (uint32_t dir = 0; dir < VOLUME_DIRS; dir++)
+	for (uint32_t dir = 0; dir < VOLUME_REPOSITORY; dir++)
 		if (access(volume_dir(disk, id, dir, path), F_OK) < 0)
 			return -errno;
 	return 0;
@@ -246,7 +272,9 @@ static bool has_valid_roles(const Volume__File *file)
 
 	for (size_t i = 0; i < file->n_dirs; i++)
 		seen |= 1u << jsl_min(file->dirs[i], JSL_ARBITER_ROLES);
-	return file->n_dirs == JSL_ARBITER_ROLES && seen == (1u << JSL_ARBITER_ROLES) - 1;
+	return file->n_dirs == JSL_ARBITER_ROLES &&
+	       file->n_origins == JSL_ARBITER_ROLES &&
+	       seen == (1u << JSL_ARBITER_ROLES) - 1;
 }
 
 int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_file)
@@ -277,7 +305,7 @@ static int make_data_dirs(const struct volume_disk *disk, uint64_t id,
 	char path[PATH_MAX];
 	int r = 0;
 
-	for (uint32_t dir = 0; r == 0 && dir < VOLUME_DIRS; dir++) {
+	for (uint32_t dir = 0; r == 0 && dir < VOLUME_REPOSITORY; dir++) {
 		(void)rmdir(path_of(disk, id, NEW, dir_names[dir], path));
 		r = jsl_volume_make_dir(runner, path);
 		if (r == 0)
@@ -318,9 +346,10 @@ int volume_remove(const struct volume_disk *disk, uint64_t id)
 					    STATE, ""};
 	char path[PATH_MAX];
 
-	for (uint32_t dir = 0; dir < VOLUME_DIRS; dir++)
+	for (uint32_t dir = 0; dir < VOLUME_REPOSITORY; dir++)
 		if (rmdir(volume_dir(disk, id, dir, path)) < 0 && errno != ENOENT)
 			return -errno;
+	(void)rmdir(volume_dir(disk, id, VOLUME_REPOSITORY, path));
 	for (size_t i = 0; i < JSL_COUNT(files); i++)
 		if (remove(path_of(disk, id, "", files[i], path)) < 0 && errno != ENOENT)
 			return -errno;

@@ -8,13 +8,15 @@
  *	disk-id       the id of the disk
  *	lock          locked by the worker that uses the directory
  *	ID/state      the state file; see proto/volume.proto
- *	ID/0 to ID/3  the data; the state file has their roles
+ *	ID/0 to ID/4  the data; the state file has their roles
  *	ID/index      the notes of the last mirror task
  *	ID/writer     locked by the sandbox of the instance
  *	ID/task       locked by the sandbox of a task
+ *	snapshots/    without volumes { repository }: a repository ID, and their
+ *`password`
  *
- * Only sandboxes enter the data and the index. These functions block, and may run in any
- * thread. Unless their comments say otherwise, they return 0 or -errno.
+ * Only sandboxes enter the data, the index and the repositories. These functions block,
+ *and may run in any thread. Unless their comments say otherwise, they return 0 or -errno.
  */
 
 #include <limits.h>
@@ -24,8 +26,11 @@
 #include "app/volumes/arbiter.h"
 #include "volume.pb-c.h"
 
-/* The directories of a volume: those of the arbiter, and then the index. */
-enum { VOLUME_INDEX = JSL_ARBITER_ROLES, VOLUME_DIRS };
+/* The directories of a volume: those of the arbiter, the index, and its repository. */
+enum { VOLUME_INDEX = JSL_ARBITER_ROLES, VOLUME_REPOSITORY, VOLUME_DIRS };
+
+#define VOLUME_REPOSITORIES "snapshots"
+#define VOLUME_PASSWORD	    "password"
 
 #define VOLUME_WRITER_LOCK "writer"
 #define VOLUME_TASK_LOCK   "task"
@@ -39,6 +44,8 @@ struct volume_disk {
 /** Creates @dir if it is missing. -EBUSY: another worker has it; -EBADMSG: a bad id. */
 int volume_disk_open(struct volume_disk *ret_disk, const char *dir);
 void volume_disk_close(struct volume_disk *disk);
+/** Creates the directory of the repositories, and their password if that is missing. */
+int volume_disk_prepare_repositories(const struct volume_disk *disk);
 /** Calls @found for each volume, and stops at its first error. */
 int volume_disk_list(const struct volume_disk *disk, int (*found)(void *arg, uint64_t id),
 		     void *arg);
@@ -63,7 +70,7 @@ int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_
 int volume_create(const struct volume_disk *disk, uint64_t id,
 		  const struct jsl_blob *file, const struct jsl_runner *runner);
 int volume_save(const struct volume_disk *disk, uint64_t id, const struct jsl_blob *file);
-/** Removes a volume whose directories are empty or missing. */
+/** Removes a volume whose directories are empty or missing, and its empty repository. */
 int volume_remove(const struct volume_disk *disk, uint64_t id);
 
 #endif

@@ -31,16 +31,68 @@ static uint64_t copy_bytes(const struct peer_volume *v)
 
 /* ---- the report (V1) ---- */
 
+/* Returns NULL, or why the snapshots of @v are missing or unsafe. */
+static const char *snapshot_fault(const struct peer_volume *v)
+{
+	if (!v->all->repositories.conf->volumes.snapshots)
+		return NULL;
+	if (v->all->repositories.restic == NULL)
+		return "it has no snapshots, because restic is not installed";
+	for (size_t i = 0; i < VOLUME_FAULTS; i++)
+		if (v->snapshots.faults[i][0] != '\0')
+			return v->snapshots.faults[i];
+	return NULL;
+}
+
+/* The volume counts as ready during the steps that nobody has asked for. */
+static const char *activity_of(const struct peer_volume *v)
+{
+	static const char *const of_jobs[] = {[VOLUME_JOB_EXPORT] = "exporting",
+					      [VOLUME_JOB_IMPORT] = "importing",
+					      [VOLUME_JOB_SNAPSHOT] = "snapshotting",
+					      [VOLUME_JOB_RESTORE] = "restoring",
+					      [VOLUME_JOB_DEPART] = "snapshotting",
+					      [VOLUME_JOB_ARRIVE] = "restoring"};
+
+	return v->arbiter.operation == JSL_ARBITER_RELEASE ? "releasing"
+							   : of_jobs[v->job.kind];
+}
+
+static char *text_or_null(const char *text)
+{
+	return text[0] != '\0' ? (char *)text : NULL;
+}
+
+static void describe_snapshots(const struct peer_volume *v, Store__VolumeUsage *u,
+			       Store__VolumeSnapshot *last)
+{
+	store__volume_snapshot__init(last);
+	last->id = text_or_null(v->snapshots.last_id);
+	last->time = v->snapshots.last_ms;
+	u->last_snapshot = last->id != NULL ? last : NULL;
+	JSL_STORE_SET(u, pending_snapshots,
+		      (uint32_t)__builtin_popcount(v->state.unsaved));
+	u->snapshot_problem = (char *)snapshot_fault(v);
+	if (v->step.bytes > 0) {
+		JSL_STORE_SET(u, progress_bytes, v->step.bytes);
+		JSL_STORE_SET(u, progress_total, v->step.total_bytes);
+	}
+	if (!v->move.has_ended || u->generation != v->record->generation)
+		return;
+	u->move_snapshot = text_or_null(v->move.snapshot);
+	u->move_problem = text_or_null(v->move.problem);
+	JSL_STORE_SET(u, has_arrived, volume_is_arriving(v) && u->move_problem == NULL);
+}
+
+/* V7: the leader relies on the generation, so it is the one on the disk. */
 static void describe(const struct peer_volume *v, Store__VolumeUsage *u)
 {
-	static const char *const activities[] = {[JSL_ARBITER_RELEASE] = "releasing",
-						 [JSL_ARBITER_EXPORT] = "exporting",
-						 [JSL_ARBITER_IMPORT] = "importing"};
 	const struct volume_size *live = &v->sizes[volume_live_dir(v)];
 
 	store__volume_usage__init(u);
 	u->id = v->id;
-	u->generation = v->record->generation;
+	u->generation = v->writer.saved_generation != 0 ? v->writer.saved_generation
+							: v->record->generation;
 	u->name = v->record->name;
 	u->owner = v->record->owner;
 	u->path = v->record->path;
@@ -55,28 +107,35 @@ static void describe(const struct peer_volume *v, Store__VolumeUsage *u)
 	if (v->replaced_ms != 0)
 		JSL_STORE_SET(u, replaced, v->replaced_ms);
 	JSL_STORE_SET(u, is_releasing, v->arbiter.state.has_undo);
-	u->activity = (char *)activities[v->arbiter.operation];
-	u->problem = v->obstacle[0] != '\0' ? (char *)v->obstacle : NULL;
+	u->activity = (char *)activity_of(v);
+	u->problem = text_or_null(v->obstacle);
 }
 
 /* Without memory, the next run of the timer reports. */
 void volumes__report(struct peer_volumes *all)
 {
-	jsl_autofree Store__VolumeUsage *usages =
-		calloc(all->by_id.n + 1, sizeof(*usages));
+	jsl_autofree struct {
+		Store__VolumeUsage usage;
+		Store__VolumeSnapshot last;
+	} *parts = calloc(all->by_id.n + 1, sizeof(*parts));
 	jsl_autofree Store__VolumeUsage **list = calloc(all->by_id.n + 1, sizeof(void *));
 	Store__DiskReport report = STORE__DISK_REPORT__INIT, *copy;
 
-	if (usages == NULL || list == NULL)
+	if (parts == NULL || list == NULL)
 		return;
 	report.disk = all->disk.id;
 	report.free_bytes = volumes__free_bytes(all) / VOLUME_MB * VOLUME_MB;
+	if (volume_repositories_are_usable(&all->repositories))
+		JSL_STORE_SET(&report, repository, all->repositories.hash);
 	report.of = list;
 	for (size_t i = 0; i < all->by_id.n; i++) {
-		if (!is_shown(jsl_order_at(&all->by_id, i)))
+		const struct peer_volume *v = jsl_order_at(&all->by_id, i);
+
+		if (!is_shown(v))
 			continue;
-		describe(jsl_order_at(&all->by_id, i), &usages[i]);
-		list[report.n_of++] = &usages[i];
+		describe(v, &parts[i].usage);
+		describe_snapshots(v, &parts[i].usage, &parts[i].last);
+		list[report.n_of++] = &parts[i].usage;
 	}
 	copy = jsl_store_copy(&report.base);
 	if (copy != NULL)
@@ -115,11 +174,14 @@ bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *v
 
 	p->code = JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE);
 	p->prevents_starts = true;
+	if (volume->move != NULL)
+		return false;
 	if (v == NULL || v->record == NULL) {
 		snprintf(p->text, sizeof(p->text),
 			 "cannot start, because the directory %016" PRIx64
 			 " of its volume is missing on worker %" PRIu64
-			 "; put it back into volumes { dir }, and restart the worker",
+			 "; put it back into volumes { dir } and restart the worker, or "
+			 "restore a snapshot with --accept-loss",
 			 volume->id, volume->worker);
 		return true;
 	}
@@ -132,7 +194,48 @@ bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *v
 	return true;
 }
 
+static bool is_overdue(const struct peer_volume *v)
+{
+	return v->all->repositories.conf->volumes.snapshots && !v->is_unclaimed &&
+	       jsl_agenda_is_overdue(&v->snapshots.agenda, volume_now_ms());
+}
+
+bool peer_volumes_snapshot_problem(const struct peer_volumes *all,
+				   const Store__Volume *volume,
+				   struct peer_volume_problem *ret_problem)
+{
+	const struct peer_volume *v =
+		all != NULL ? jsl_order_get(&all->by_id, volume->id) : NULL;
+	const char *fault = v != NULL ? snapshot_fault(v) : NULL;
+	struct peer_volume_problem *p = ret_problem;
+
+	if (v == NULL || (fault == NULL && !is_overdue(v)))
+		return false;
+	p->prevents_starts = false;
+	p->code = is_overdue(v) ? JSL_FUNCTION_PROBLEM(SNAPSHOT_OVERDUE)
+				: JSL_FUNCTION_PROBLEM(SNAPSHOT_FAILING);
+	snprintf(p->text, sizeof(p->text), "%s on worker %" PRIu64 ": %s",
+		 is_overdue(v) ? "is overdue for a snapshot of its volume"
+			       : "has a problem with the snapshots of its volume",
+		 volume->worker,
+		 fault != NULL
+			 ? fault
+			 : "the worker's snapshots take longer than their interval; "
+			   "check the speed of its repository");
+	return true;
+}
+
 /* ---- metrics ---- */
+
+static uint64_t snapshot_time_s(const struct peer_volume *v)
+{
+	return v->snapshots.last_id[0] != '\0' ? v->snapshots.last_ms / 1000 : 0;
+}
+
+static uint64_t overdue_flag(const struct peer_volume *v)
+{
+	return is_overdue(v);
+}
 
 static void put_gauge(struct evbuffer *out, const char *name, const char *help,
 		      const struct peer_volumes *all,
@@ -159,4 +262,9 @@ void peer_volumes_metrics(const struct peer_volumes *all, struct evbuffer *out)
 	put_gauge(out, "volume_size_bytes", "Size of a volume", all, volume__limit_bytes);
 	put_gauge(out, "volume_copy_bytes", "Disk space of the copies of a volume", all,
 		  copy_bytes);
+	put_gauge(out, "volume_snapshot_timestamp_seconds",
+		  "Time of the last snapshot of a volume, or 0", all, snapshot_time_s);
+	put_gauge(out, "volume_snapshot_overdue",
+		  "1 if the changes of a volume have missed a snapshot", all,
+		  overdue_flag);
 }

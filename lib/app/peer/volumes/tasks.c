@@ -6,8 +6,6 @@
 #include <errno.h>
 #include <stdio.h>
 
-#include <jsl/err.h>
-
 #include "app/peer/volumes/volumes_int.h"
 #include "base/cleanup.h"
 
@@ -15,7 +13,18 @@ static void on_step(void *arg, enum jsl_volume_step step)
 {
 	struct peer_volume *v = arg;
 
+	if (step == JSL_VOLUME_COPIED)
+		v->step.data_ms = volume_now_ms();
 	jsl_arbiter_step(&v->arbiter, step);
+	volumes__wake(v->all);
+}
+
+static void on_progress(void *arg, uint64_t bytes, uint64_t total_bytes)
+{
+	struct peer_volume *v = arg;
+
+	v->step.bytes = bytes;
+	v->step.total_bytes = total_bytes;
 	volumes__wake(v->all);
 }
 
@@ -31,11 +40,15 @@ static void launch(struct peer_volume *v, uint32_t dir, struct jsl_volume_task_o
 	opts.reserve_bytes = v->all->reserve_bytes;
 	opts.lock_fd = lock_fd;
 	opts.arg = v;
-	if (r >= 0)
+	if (r >= 0 && opts.kind >= JSL_VOLUME_BACKUP)
+		r = volumes__start_restic(v->all, v->id, &opts, &v->task.running);
+	else if (r >= 0)
 		r = jsl_volume_task_new(&v->task.running, v->all->runner, &opts);
 	if (r < 0)
-		opts.on_end(v, &(struct jsl_volume_result){.err = r,
-							   .message = jsl_strerror(r)});
+		opts.on_end(v, &(struct jsl_volume_result){
+				       .err = r,
+				       .message = volume_repositories_strerror(r),
+				       .snapshot = ""});
 }
 
 /* ---- for the arbiter ---- */
@@ -50,10 +63,14 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 		t->err = result->err;
 		t->bytes = result->bytes;
 		t->files = result->files;
+		t->digest = result->digest;
+		snprintf(t->snapshot, sizeof(t->snapshot), "%s", result->snapshot);
 		snprintf(t->message, sizeof(t->message), "%s", result->message);
 	}
 	if (t->order.kind != JSL_ARBITER_READ)
-		volume__forget_size(v, t->order.mirror);
+		volume__forget_size(v, t->order.kind == JSL_ARBITER_MIRROR
+					       ? t->order.mirror
+					       : t->order.dir);
 	else if (result->err == 0 && result->message[0] != '\0')
 		volume__note(v, "export: %s", result->message);
 	jsl_arbiter_task_ended(&v->arbiter, result->err == 0);
@@ -81,7 +98,7 @@ static void launch_export(struct peer_volume *v)
 
 	launch(v, v->task.order.dir,
 	       (struct jsl_volume_task_opts){.kind = JSL_VOLUME_EXPORT,
-					     .compression = v->transfer.compression,
+					     .compression = v->job.compression,
 					     .on_end = on_end});
 	if (v->task.running == NULL)
 		return;
@@ -90,23 +107,47 @@ static void launch_export(struct peer_volume *v)
 	jsl_stream_unref(archive);
 }
 
+static void launch_backup(struct peer_volume *v)
+{
+	struct jsl_volume_task_opts opts = {
+		.kind = JSL_VOLUME_BACKUP, .on_progress = on_progress, .on_end = on_end};
+	char tags[PEER_VOLUME_TEXT_MAX];
+
+	volume__describe_backup(v, v->task.order.dir, &opts, tags);
+	launch(v, v->task.order.dir, opts);
+}
+
+static void launch_fill(struct peer_volume *v)
+{
+	bool restores = v->step.kind == VOLUME_STEP_RESTORE;
+
+	/* A move takes a volume that has outgrown its size as it is. */
+	launch(v, v->task.order.dir,
+	       (struct jsl_volume_task_opts){
+		       .kind = restores ? JSL_VOLUME_RESTORE : JSL_VOLUME_IMPORT,
+		       .archive = v->job.archive,
+		       .snapshot = restores ? v->job.snapshot : NULL,
+		       .max_bytes =
+			       volume_is_arriving(v) ? 0 : v->record->size_mb * VOLUME_MB,
+		       .on_progress = on_progress,
+		       .on_end = on_end});
+}
+
 void volume__start_task(struct peer_volume *v, const struct jsl_arbiter_action *a)
 {
-	struct jsl_volume_task_opts opts = {.kind = JSL_VOLUME_CLEAR, .on_end = on_end};
-
 	v->task.order = *a;
-	if (a->kind == JSL_ARBITER_READ) {
-		launch_export(v);
-	} else if (a->kind == JSL_ARBITER_FILL) {
-		opts.kind = JSL_VOLUME_IMPORT;
-		opts.archive = v->transfer.archive;
-		opts.max_bytes = v->record->size_mb * VOLUME_MB;
-		launch(v, a->dir, opts);
-	} else if (a->kind == JSL_ARBITER_CLEAR) {
-		launch(v, a->dir, opts);
-	} else {
+	if (a->kind == JSL_ARBITER_MIRROR)
 		launch_mirror(v);
-	}
+	else if (a->kind == JSL_ARBITER_FILL)
+		launch_fill(v);
+	else if (a->kind == JSL_ARBITER_CLEAR)
+		launch(v, a->dir,
+		       (struct jsl_volume_task_opts){.kind = JSL_VOLUME_CLEAR,
+						     .on_end = on_end});
+	else if (v->step.kind == VOLUME_STEP_SNAPSHOT)
+		launch_backup(v);
+	else
+		launch_export(v);
 }
 
 /* ---- the removal ---- */
@@ -119,6 +160,7 @@ static void on_cleared(void *arg, const struct jsl_volume_result *result)
 	(void)result;
 	jsl_volume_task_free(jsl_steal(&v->task.running));
 	v->cleared++;
+	v->cleared += v->cleared == VOLUME_REPOSITORY && v->keeps_repository;
 	v->writer.is_dirty = v->cleared == VOLUME_DIRS;
 	volumes__wake(v->all);
 }
@@ -126,7 +168,7 @@ static void on_cleared(void *arg, const struct jsl_volume_result *result)
 void volume__destroy(struct peer_volume *v, uint64_t now_us)
 {
 	volume__stop_measuring(v);
-	if (v->task.running != NULL || v->writer.is_running ||
+	if (v->task.running != NULL || v->step.upkeep != NULL || v->writer.is_running ||
 	    v->cleared == VOLUME_DIRS || now_us < v->writer.retry_us)
 		return;
 	launch(v, v->cleared,

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The table of a worker's volumes, and its timer. The table has what the disk has. The
- * catalog adds a volume only with a record in the state CREATING, and removes one only
- * with a record in the state DELETING (V1).
+ * catalog adds a volume only with a record in the state CREATING or with a move to this
+ * disk, and removes one only with a record that says so (V1, V7).
  */
 
 #include "config.h"
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -24,6 +25,7 @@
 #include "base/util.h"
 
 #define REPORT_US		 UINT64_C(30000000) /* for the free space, which anything may change */
+#define SEARCH_US		 UINT64_C(5000000) /* between two searches for restic */
 #define SLOW_COPY_BYTES		 (256 * VOLUME_MB)
 #define OTHER_DISK_RESERVE_BYTES (64 * VOLUME_MB)
 
@@ -41,6 +43,8 @@ static struct peer_volume *add_volume(struct peer_volumes *all, uint64_t id,
 	*v = (struct peer_volume){
 		.all = all, .id = id, .state = *state, .pause_end_us = UINT64_MAX};
 	jsl_arbiter_init(&v->arbiter, state);
+	jsl_agenda_init(&v->snapshots.agenda, volume_now_ms(),
+			all->owner->daemon->conf->volumes.snapshot_interval_ms);
 	jsl_list_init(&v->claims);
 	jsl_lane_init(&v->writer.lane);
 	for (uint32_t dir = 0; dir < JSL_ARBITER_ROLES; dir++)
@@ -55,7 +59,8 @@ static void free_volume(struct peer_volume *v)
 	jsl_order_remove(&v->all->by_id, v->id, v);
 	volume__stop_measuring(v);
 	jsl_volume_task_free(v->task.running);
-	jsl_stream_unref(v->transfer.archive);
+	jsl_volume_task_free(v->step.upkeep);
+	jsl_stream_unref(v->job.archive);
 	jsl_blob_unref(v->writer.bytes);
 	jsl_store_release(v->record);
 	free(v);
@@ -69,10 +74,30 @@ static struct jsl_arbiter_state state_of(const Volume__File *file)
 		return state;
 	memcpy(state.dirs, file->dirs, sizeof(state.dirs));
 	state.has_undo = file->has_undo;
+	state.unsaved = file->unsaved;
 	state.history = file->history;
 	state.served.number = file->served_number;
 	state.served.revision = file->served_revision;
 	return state;
+}
+
+static void load_snapshots(struct peer_volume *v, const Volume__File *file)
+{
+	struct volume_snapshots *s = &v->snapshots;
+
+	for (size_t dir = 0; dir < JSL_ARBITER_ROLES; dir++) {
+		s->origins[dir].time_ms = file->origins[dir]->time;
+		s->origins[dir].version = file->origins[dir]->version;
+	}
+	s->agenda.due_ms = file->snapshot_due;
+	s->agenda.verified_ms = file->verified;
+	s->agenda.digest = file->digest;
+	if (file->repository != v->all->repositories.hash) {
+		jsl_agenda_invalidate(&s->agenda, volume_now_ms());
+	} else if (file->last_snapshot != NULL) {
+		snprintf(s->last_id, sizeof(s->last_id), "%s", file->last_snapshot->id);
+		s->last_ms = file->last_snapshot->time;
+	}
 }
 
 static int load_volume(void *arg, uint64_t id)
@@ -98,22 +123,28 @@ static int load_volume(void *arg, uint64_t id)
 	if (file == NULL)
 		return 0;
 	v->record = jsl_steal(&file->record);
+	v->writer.saved_generation = v->record->generation;
 	v->discarded_ms = file->discarded;
 	v->replaced_ms = file->replaced;
+	load_snapshots(v, file);
 	return 0;
 }
 
-/* Without memory, the next run of the timer tries again. */
+/* Creates what @record asks for. Without memory, the next run of the timer tries again.
+ */
 static void create_volume(struct peer_volumes *all, const Store__Volume *record)
 {
-	struct peer_volume *v = add_volume(all, record->id, &JSL_ARBITER_STATE_INIT);
+	jsl_autorelease Store__Volume *own =
+		record->state == STORE__VOLUME__STATE__CREATING
+			? jsl_store_copy(&record->base)
+			: volume__record_of_arrival(record, all->disk.id);
+	struct peer_volume *v =
+		own != NULL ? add_volume(all, record->id, &JSL_ARBITER_STATE_INIT) : NULL;
 
 	if (v == NULL)
 		return;
-	v->record = jsl_store_copy(&record->base);
+	v->record = jsl_steal(&own);
 	v->writer.is_dirty = true;
-	if (v->record == NULL)
-		free_volume(v);
 }
 
 /* ---- the timer ---- */
@@ -137,6 +168,7 @@ static uint64_t advance(struct peer_volume *v, uint64_t now_us)
 	}
 	volume__review_access(v,
 			      find_record(jsl_catalog_volumes(v->all->catalog), v->id));
+	volume__review_steps(v);
 	if (v->exists)
 		at_us = volume__act(v, now_us);
 	if (v->is_doomed)
@@ -152,19 +184,24 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
+	if (now_us >= all->searched_us + SEARCH_US) {
+		volume_repositories_find_restic(&all->repositories);
+		all->searched_us = now_us;
+	}
 	for (size_t i = 0; records != NULL && i < records->n_of; i++)
-		if (records->of[i]->state == STORE__VOLUME__STATE__CREATING &&
-		    jsl_order_get(&all->by_id, records->of[i]->id) == NULL)
+		if (jsl_order_get(&all->by_id, records->of[i]->id) == NULL)
 			create_volume(all, records->of[i]);
 	for (size_t i = all->by_id.n; i-- > 0;)
 		at_us = jsl_min(at_us, advance(jsl_order_at(&all->by_id, i), now_us));
+	at_us = jsl_min(at_us, volumes__take_turns(all, now_us));
 	at_us = jsl_min(at_us, volumes__measure(all, now_us));
+	volumes__start_listing(all);
+	/* A wake by the steps above becomes a timeout, so that other events run first. */
+	if (event_pending(all->timer, EV_TIMEOUT, NULL))
+		at_us = now_us;
 	us = at_us - jsl_min(at_us, now_us);
-	/* event_add() would take back a volumes__wake() of the steps above. */
-	if (!event_pending(all->timer, EV_TIMEOUT, NULL))
-		(void)event_add(all->timer,
-				&(struct timeval){(time_t)(us / 1000000),
-						  (suseconds_t)(us % 1000000)});
+	(void)event_add(all->timer, &(struct timeval){(time_t)(us / 1000000),
+						      (suseconds_t)(us % 1000000)});
 	volumes__report(all);
 	if (all->by_id.n > 0)
 		all->callbacks->on_change(all->arg);
@@ -184,9 +221,11 @@ static void on_complete(void *arg)
 
 static void explain_wait(const struct peer_volume *v, struct peer_claim *c)
 {
-	if (v->arbiter.operation >= JSL_ARBITER_EXPORT)
-		v->all->callbacks->on_wait(
-			c, "the release waits for an export or import of the volume");
+	if (v->arbiter.operation == JSL_ARBITER_EXPORT ||
+	    v->arbiter.operation == JSL_ARBITER_IMPORT)
+		v->all->callbacks->on_wait(c,
+					   "the release waits for an export, import or "
+					   "restore of the volume");
 	else if (volume__used_bytes(v) >= SLOW_COPY_BYTES)
 		v->all->callbacks->on_wait(c, "the volume is copied first, so that a "
 					      "failed start can be undone");
@@ -241,23 +280,45 @@ void peer_claim_drop(struct peer_claim *c)
 /* ---- the object ---- */
 
 /* V5. The journal needs its reserve only on its own file system. */
-static uint64_t reserve_of(const struct peer_volumes *all, const char *data_dir)
+static uint64_t reserve_of(const struct peer_volumes *all, const char *dir,
+			   const char *data_dir)
 {
-	struct stat of_data, of_volumes;
+	struct stat of_data, of_dir;
 
-	if (stat(data_dir, &of_data) == 0 && stat(all->disk.dir, &of_volumes) == 0 &&
-	    of_data.st_dev != of_volumes.st_dev)
+	if (stat(data_dir, &of_data) == 0 && stat(dir, &of_dir) == 0 &&
+	    of_data.st_dev != of_dir.st_dev)
 		return OTHER_DISK_RESERVE_BYTES;
 	return jsl_conf_disk_reserve(all->owner->daemon->conf);
+}
+
+/*
+ * V6. Snapshots leave twice the reserve, so that they fail before an instance is stopped.
+ * Without its password, each snapshot fails with that cause, and the volumes still work.
+ */
+static int open_repositories(struct peer_volumes *all, const char *data_dir)
+{
+	const struct jsl_conf *conf = all->owner->daemon->conf;
+	int r = volume_repositories_init(&all->repositories, conf, all->disk.dir,
+					 all->disk.id);
+
+	if (r < 0)
+		return r;
+	if (conf->volumes.snapshots && conf->volumes.repository == NULL)
+		(void)volume_disk_prepare_repositories(&all->disk);
+	all->repository_reserve_bytes =
+		2 * reserve_of(all, all->repositories.base, data_dir);
+	return 0;
 }
 
 static int open_disk(struct peer_volumes *all, const char *dir, const char *data_dir)
 {
 	int r = volume_disk_open(&all->disk, dir);
 
+	if (r == 0)
+		r = open_repositories(all, data_dir);
 	if (r < 0)
 		return r;
-	all->reserve_bytes = reserve_of(all, data_dir);
+	all->reserve_bytes = reserve_of(all, all->disk.dir, data_dir);
 	all->timer = evtimer_new(all->owner->daemon->base, on_timer, all);
 	if (all->timer == NULL)
 		return -ENOMEM;
@@ -291,10 +352,12 @@ struct peer_volumes *peer_volumes_new(struct daemon_node *owner, const char *dat
 	dir = configured != NULL ? strdup(configured)
 				 : jsl_format("%s/volumes", data_dir);
 	all = calloc(1, sizeof(*all));
-	if (all != NULL && dir != NULL) {
+	if (all != NULL) {
 		all->owner = owner;
-		r = open_disk(all, dir, data_dir);
+		jsl_list_init(&all->listings);
 	}
+	if (all != NULL && dir != NULL)
+		r = open_disk(all, dir, data_dir);
 	if (r == 0)
 		return all;
 	explain_absence(owner, dir != NULL ? dir : data_dir, r);
@@ -324,11 +387,13 @@ void peer_volumes_free(struct peer_volumes *all)
 	if (all->catalog != NULL)
 		jsl_catalog_unobserve(&all->observer);
 	jsl_threads_free(all->threads);
+	volumes__cancel_listing(all, 0);
 	while (all->by_id.n > 0)
 		free_volume(jsl_order_at(&all->by_id, all->by_id.n - 1));
 	jsl_order_deinit(&all->by_id);
 	if (all->timer != NULL)
 		event_free(all->timer);
+	volume_repositories_deinit(&all->repositories);
 	volume_disk_close(&all->disk);
 	free(all);
 }

@@ -3,7 +3,7 @@
 #define JSL_PEER_VOLUMES_VOLUMES_H
 
 /*
- * The volumes of a worker (V1 to V5). This connects the arbiter of each volume
+ * The volumes of a worker (V1 to V7). This connects the arbiter of each volume
  * (lib/app/volumes) to the disk, the runner and the catalog. The host claims a volume for
  * each instance that needs one. Callbacks come from the loop, never from inside a call.
  */
@@ -15,7 +15,7 @@
 #include "app/store/store.h"
 #include "app/volumes/arbiter.h"
 
-#define PEER_VOLUME_TEXT_MAX 512
+#define PEER_VOLUME_TEXT_MAX 640
 
 struct evbuffer;
 struct peer_volume;
@@ -75,7 +75,7 @@ void peer_claim_drop(struct peer_claim *c);
 /** Call this regularly while there are instances, to enforce the sizes (V5). */
 void peer_volumes_sample(struct peer_volumes *all, uint64_t now_us);
 
-/* ---- exports and imports ---- */
+/* ---- requests of gateways ---- */
 
 /** Replies to @request, whose VolumeRequest is @query. */
 void peer_volumes_take(struct peer_volumes *all, const struct jsl_node_request *request,
@@ -94,6 +94,10 @@ struct peer_volume_problem {
 /** Returns false if @volume, which names this worker, has no problem. */
 bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *volume,
 			  struct peer_volume_problem *ret_problem);
+/** Likewise for its snapshots. */
+bool peer_volumes_snapshot_problem(const struct peer_volumes *all,
+				   const Store__Volume *volume,
+				   struct peer_volume_problem *ret_problem);
 void peer_volumes_metrics(const struct peer_volumes *all, struct evbuffer *out);
 
 #endif

@@ -5,14 +5,24 @@
 /*
  * The parts of a worker's volumes. Each event goes to an arbiter, and wakes the timer.
  * The timer compares the volumes with the catalog, and carries out their actions.
+ *
+ * A *job* is what a gateway or a move asks of a volume. It takes one or more *steps*,
+ * each of which is a transfer of the arbiter or a task in the repository. Without a job,
+ * the agenda chooses the steps.
  */
 
 #include "app/disk/threads.h"
 #include "app/peer/volumes/layout.h"
+#include "app/peer/volumes/repository.h"
 #include "app/peer/volumes/volumes.h"
+#include "app/store/model/copies.h"
 #include "app/store/model/order.h"
+#include "app/volumes/agenda.h"
+#include "base/clock.h"
+#include "functions.pb-c.h"
 
-#define VOLUME_MB (UINT64_C(1) << 20)
+#define VOLUME_MB	   (UINT64_C(1) << 20)
+#define VOLUME_REPLY(code) FUNCTIONS__VOLUME_REPLY__CODE__##code
 
 /** The writes of the state file, which run in a thread. */
 struct volume_writer {
@@ -24,6 +34,7 @@ struct volume_writer {
 	int result;		    /* of the running write; only the thread sets it */
 	int err;		    /* of the last write */
 	uint64_t retry_us;
+	uint64_t generation, saved_generation; /* of the running write, and on the disk */
 };
 
 /** The task that the arbiter has ordered, and the outcome of the last one. */
@@ -33,6 +44,8 @@ struct volume_task {
 	int err;
 	char message[PEER_VOLUME_TEXT_MAX / 2];
 	uint64_t bytes, files;
+	uint64_t digest;
+	char snapshot[JSL_SNAPSHOT_ID_MIN + 1];
 };
 
 /** The size of a directory (V5). */
@@ -41,11 +54,82 @@ struct volume_size {
 	bool is_known, is_due;
 };
 
-struct volume_transfer {
+enum volume_job_kind {
+	VOLUME_NO_JOB,
+	VOLUME_JOB_EXPORT,
+	VOLUME_JOB_IMPORT,
+	VOLUME_JOB_SNAPSHOT,
+	VOLUME_JOB_RESTORE,
+	VOLUME_JOB_DEPART, /* the last snapshot at the source of a move */
+	VOLUME_JOB_ARRIVE, /* the restore at its target */
+};
+
+struct volume_job {
+	enum volume_job_kind kind;
 	uint64_t request_id;	    /* 0: the reply is sent, or nobody waits for it */
+	bool is_cancelled;	    /* it ends with its step */
 	struct jsl_stream *archive; /* of an import */
 	enum jsl_volume_compression compression;
+	enum jsl_arbiter_role source; /* of an export */
+	bool is_of_old_copy;
+	bool is_periodic;			/* a snapshot: as if it were due */
+	char snapshot[JSL_SNAPSHOT_ID_MAX + 1]; /* to restore */
+};
+
+enum volume_step_kind {
+	VOLUME_NO_STEP,
+	VOLUME_STEP_EXPORT,
+	VOLUME_STEP_IMPORT,
+	/* The following ones run restic. */
+	VOLUME_STEP_RESTORE,
+	VOLUME_STEP_SNAPSHOT,
+	VOLUME_STEP_UPKEEP,
+};
+
+/* Each lane limits how many steps of a worker run restic at once. */
+enum volume_lane { VOLUME_BACKGROUND, VOLUME_FOREGROUND, VOLUME_LANES };
+
+struct volume_step {
+	enum volume_step_kind kind;
+	enum jsl_arbiter_role source; /* of a snapshot */
+	enum jsl_chore chore;	      /* of the upkeep */
+	bool is_for_job, ends_job;
+
+	/* Of a step that has begun. */
+	enum volume_lane lane;
+	bool is_cancelled;
+	bool is_periodic;  /* its snapshot */
+	bool had_writer;   /* at any time */
 	uint64_t pause_us; /* the limit of the next pause */
+	uint64_t data_ms;  /* when the data of its snapshot was live */
+	uint64_t bytes, total_bytes;
+	struct jsl_volume_task *upkeep;
+};
+
+/* Each one lasts until the same work succeeds. The first one is the worst. */
+enum volume_fault {
+	VOLUME_FAULT_SNAPSHOT,
+	VOLUME_FAULT_VERIFY,
+	VOLUME_FAULT_EXPIRE,
+	VOLUME_FAULTS
+};
+
+struct volume_snapshots {
+	struct jsl_agenda agenda;
+	struct {
+		uint64_t time_ms, version;
+	} origins[JSL_ARBITER_ROLES]; /* of the unsaved directories, by their numbers */
+	char last_id[JSL_SNAPSHOT_ID_MIN + 1]; /* of the live data, or "" */
+	uint64_t last_ms;
+	bool has_exported_replaced;
+	char faults[VOLUME_FAULTS][PEER_VOLUME_TEXT_MAX * 3 / 4]; /* "": none */
+};
+
+/** The outcome of this directory's part in the move with its present generation. */
+struct volume_move {
+	bool has_ended;
+	char snapshot[JSL_SNAPSHOT_ID_MIN + 1];
+	char problem[PEER_VOLUME_TEXT_MAX * 3 / 4];
 };
 
 struct peer_volume {
@@ -63,10 +147,15 @@ struct peer_volume {
 
 	char obstacle[PEER_VOLUME_TEXT_MAX]; /* why it cannot be mounted, or "" */
 	bool is_full;			     /* the obstacle is its size, or its disk */
+	bool is_unclaimed;		     /* or that no record matches it */
 
 	struct volume_writer writer;
 	struct volume_task task;
-	struct volume_transfer transfer;
+	struct volume_job job;
+	struct volume_step step;
+	uint64_t turn; /* the number of its last step that ran restic */
+	struct volume_snapshots snapshots;
+	struct volume_move move;
 	bool awaits_lock, has_outlived_tasks;
 	uint64_t pause_end_us; /* UINT64_MAX: no instance is paused */
 
@@ -75,6 +164,7 @@ struct peer_volume {
 
 	/* After DESTROY: the directories that are empty, and whether it is gone. */
 	bool is_doomed, is_removed;
+	bool keeps_repository; /* another directory has the volume's data */
 	uint32_t cleared;
 };
 
@@ -94,6 +184,13 @@ struct peer_volumes {
 	struct jsl_threads *threads; /* NULL until the first write */
 	struct event *timer;
 
+	struct volume_repositories repositories;
+	uint64_t repository_reserve_bytes;
+	uint64_t searched_us;		   /* for restic */
+	uint64_t n_turns;		   /* steps that have run restic */
+	uint64_t last_owner[VOLUME_LANES]; /* that had a turn */
+	struct jsl_list listings;	   /* the first one is running */
+
 	/* One directory is measured at a time. */
 	struct volume_measurement {
 		struct jsl_volume_task *task;
@@ -110,13 +207,44 @@ static inline uint32_t volume_live_dir(const struct peer_volume *v)
 	return v->arbiter.state.dirs[JSL_ARBITER_LIVE];
 }
 
+/** True if this directory is the target of a move, and has not been committed. */
+static inline bool volume_is_arriving(const struct peer_volume *v)
+{
+	return v->record != NULL && v->record->move != NULL &&
+	       v->record->move->target->generation == v->record->generation;
+}
+
+static inline uint64_t volume_now_ms(void)
+{
+	return jsl_wall_us() / 1000;
+}
+
 /* access.c */
+/** Returns NULL, or why the data of @v cannot be read or replaced. A full volume can. */
+const char *volume__obstacle_to_job(const struct peer_volume *v,
+				    const struct volume_job *job);
 /** Tell the arbiter what the catalog and the disk allow. @record may be NULL. */
 void volume__review_access(struct peer_volume *v, const Store__Volume *record);
 
 /* actions.c */
 /** Carry out the actions of the arbiter. Returns when to call this again. */
 uint64_t volume__act(struct peer_volume *v, uint64_t now_us);
+
+/* listings.c */
+/** Reply to the request @request_id with the snapshots of the volume @id. */
+void volumes__list(struct peer_volumes *all, uint64_t request_id, uint64_t id,
+		   uint64_t owner);
+/** Drop the listing for @request_id, or all listings for 0. */
+void volumes__cancel_listing(struct peer_volumes *all, uint64_t request_id);
+void volumes__start_listing(struct peer_volumes *all);
+
+/* moves.c */
+/** The first record (given) of the directory that @record moves to @disk, or NULL. */
+Store__Volume *volume__record_of_arrival(const Store__Volume *record, uint64_t disk);
+/** Begin or cancel the job of a move. @record is that of the catalog if it has a move. */
+void volume__review_move(struct peer_volume *v, const Store__Volume *record);
+/** That job has ended. @problem is NULL after a success. */
+void volume__end_move(struct peer_volume *v, const char *problem);
 
 /* notify.c */
 /** Let the timer run in this pass of the loop. */
@@ -125,18 +253,52 @@ void volumes__wake(struct peer_volumes *all);
 __attribute__((format(printf, 2, 3))) void volume__note(const struct peer_volume *v,
 							const char *fmt, ...);
 
+/* replies.c */
+void volumes__reply(const struct peer_volumes *all, uint64_t id,
+		    const Functions__VolumeReply *reply, struct jsl_stream *archive);
+void volumes__refuse(const struct peer_volumes *all, uint64_t id,
+		     Functions__VolumeReply__Code code, const char *message);
+/** The archive of the export (borrowed) is ready to be read. */
+void volume__send_archive(struct peer_volume *v, struct jsl_stream *archive);
+/** End the job with the outcome of its last task, or with the @obstacle if not NULL. */
+void volume__end_job(struct peer_volume *v, bool has_succeeded, const char *obstacle);
+
 /* report.c */
 void volumes__report(struct peer_volumes *all);
+
+/* snapshots.c */
+/** As jsl_volume_task_new(), in the repository of the volume @id. */
+int volumes__start_restic(struct peer_volumes *all, uint64_t id,
+			  const struct jsl_volume_task_opts *opts,
+			  struct jsl_volume_task **ret_task);
+/** Set the options for the backup of @dir, which borrow @ret_tags. */
+void volume__describe_backup(struct peer_volume *v, uint32_t dir,
+			     struct jsl_volume_task_opts *opts,
+			     char ret_tags[PEER_VOLUME_TEXT_MAX]);
+/** Read such tags into @snapshot. */
+void volume__parse_tags(const char *tags, Store__VolumeSnapshot *snapshot);
+/** The options for an expiry, a pruning or a verification. */
+struct jsl_volume_task_opts volume__upkeep_opts(const struct peer_volume *v,
+						enum jsl_chore chore);
+/** The arbiter saves a new state. */
+void volume__note_unsaved(struct peer_volume *v, const struct jsl_arbiter_action *save);
+/* A step has ended without being cancelled. */
+void volume__end_snapshot(struct peer_volume *v, bool has_succeeded);
+void volume__end_upkeep(struct peer_volume *v, const struct jsl_volume_result *result);
+
+/* steps.c */
+/** Cancel what is no longer wanted, and begin a step that needs no turn. */
+void volume__review_steps(struct peer_volume *v);
+void volume__cancel_job(struct peer_volume *v);
+/** The transfer of the step has ended. */
+void volume__finish_step(struct peer_volume *v, const struct jsl_arbiter_action *a);
+/** Begin the steps whose turn it is. Returns when to call this again. */
+uint64_t volumes__take_turns(struct peer_volumes *all, uint64_t now_us);
 
 /* tasks.c */
 void volume__start_task(struct peer_volume *v, const struct jsl_arbiter_action *a);
 /** Empty the next directory of a doomed volume, and finally remove it. */
 void volume__destroy(struct peer_volume *v, uint64_t now_us);
-
-/* transfers.c */
-/** The archive of the export (borrowed) is ready to be read. */
-void volume__send_archive(struct peer_volume *v, struct jsl_stream *archive);
-void volume__finish_transfer(struct peer_volume *v, const struct jsl_arbiter_action *a);
 
 /* usage.c */
 /** The free space of the disk beyond its reserve. */
@@ -154,6 +316,8 @@ uint64_t volumes__measure(struct peer_volumes *all, uint64_t now_us);
 void volume__stop_measuring(struct peer_volume *v);
 
 /* writer.c */
+/** Let the next write have the present members of @v. */
+void volume__mark_dirty(struct peer_volume *v);
 /** Begin a write that is due. Returns when to call this again. */
 uint64_t volume__write(struct peer_volume *v, uint64_t now_us);
 

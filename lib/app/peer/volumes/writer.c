@@ -64,6 +64,7 @@ static void end(struct jsl_task *task)
 		return;
 	}
 	w->err = 0;
+	w->saved_generation = w->generation;
 	v->exists = true;
 	v->is_removed = bytes == NULL;
 	if (!w->is_answer)
@@ -72,10 +73,33 @@ static void end(struct jsl_task *task)
 	jsl_arbiter_saved(&v->arbiter);
 }
 
+void volume__mark_dirty(struct peer_volume *v)
+{
+	v->writer.is_dirty |= v->damage == 0 && !v->is_doomed;
+}
+
 static struct jsl_blob *encode(struct peer_volume *v)
 {
+	struct volume_snapshots *s = &v->snapshots;
+	Volume__Origin origins[JSL_ARBITER_ROLES], *list[JSL_ARBITER_ROLES];
+	Store__VolumeSnapshot last = STORE__VOLUME_SNAPSHOT__INIT;
 	Volume__File file = VOLUME__FILE__INIT;
 
+	for (size_t dir = 0; dir < JSL_ARBITER_ROLES; dir++) {
+		volume__origin__init(list[dir] = &origins[dir]);
+		origins[dir].time = s->origins[dir].time_ms;
+		origins[dir].version = s->origins[dir].version;
+	}
+	last.id = s->last_id;
+	last.time = s->last_ms;
+	file.last_snapshot = last.id[0] != '\0' ? &last : NULL;
+	file.origins = list;
+	file.n_origins = JSL_ARBITER_ROLES;
+	file.snapshot_due = s->agenda.due_ms;
+	file.verified = s->agenda.verified_ms;
+	file.digest = s->agenda.digest;
+	file.repository = v->all->repositories.hash;
+	file.unsaved = v->state.unsaved;
 	file.record = v->record;
 	file.dirs = v->state.dirs;
 	file.n_dirs = JSL_ARBITER_ROLES;
@@ -101,6 +125,7 @@ static int submit(struct peer_volume *v)
 	if (!v->is_doomed && (w->bytes = encode(v)) == NULL)
 		return -ENOMEM;
 	w->task = (struct jsl_task){.run = run, .end = end};
+	w->generation = v->is_doomed ? w->saved_generation : v->record->generation;
 	w->is_running = true;
 	w->is_dirty = false;
 	w->is_answer = w->is_awaited;

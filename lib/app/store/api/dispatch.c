@@ -16,6 +16,7 @@
 #include "app/store/api/replies.h"
 #include "app/store/api/rollout_views.h"
 #include "app/store/api/rows.h"
+#include "app/store/api/volume_moves.h"
 #include "app/store/api/volumes.h"
 #include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
@@ -51,6 +52,8 @@ static void (*const handlers[])(struct jsl_store *s, struct jsl_store_waiter *w)
 	[JSL_STORE_RPC(RESIZE_VOLUME)] = jsl_store__serve_resize_volume,
 	[JSL_STORE_RPC(DELETE_VOLUME)] = jsl_store__serve_delete_volume,
 	[JSL_STORE_RPC(ADOPT_VOLUME)] = jsl_store__serve_adopt_volume,
+	[JSL_STORE_RPC(MOVE_VOLUME)] = jsl_store__serve_move_volume,
+	[JSL_STORE_RPC(RECOVER_VOLUME)] = jsl_store__serve_recover_volume,
 	[JSL_STORE_RPC(ABOUT)] = jsl_store__serve_about,
 	[JSL_STORE_RPC(PUT_KEY)] = jsl_store__serve_put_key,
 	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = jsl_store__serve_put_key,

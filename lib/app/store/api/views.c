@@ -14,6 +14,7 @@
 Store__VolumeView jsl_store__volume_view(const struct jsl_store *s, Store__Volume *v)
 {
 	const struct jsl_state_owner *owner = jsl_order_get(&s->state.owners, v->owner);
+	const struct jsl_store_node *lister = jsl_store__lister(s, v);
 	Store__VolumeView view = STORE__VOLUME_VIEW__INIT;
 
 	view.volume = v;
@@ -21,7 +22,13 @@ Store__VolumeView jsl_store__volume_view(const struct jsl_store *s, Store__Volum
 	view.has_key_deleted = view.key_deleted = jsl_state_is_revoked(owner);
 	view.is_deployed = jsl_volume_is_attached(v) &&
 			   jsl_state_function(&s->state, v->name, 0) != NULL;
-	view.usage = jsl_store__volume_usage(s, v);
+	view.usage = v->move != NULL && v->move->snapshot != NULL
+			     ? jsl_store__target_usage(s, v)
+			     : jsl_store__volume_usage(s, v);
+	if (lister != NULL)
+		JSL_STORE_SET(&view, lister, lister->node.id);
+	if (lister != NULL && lister->disk->has_repository)
+		JSL_STORE_SET(&view, repository, lister->disk->repository);
 	return view;
 }
 

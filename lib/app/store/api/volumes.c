@@ -26,6 +26,7 @@ struct entry {
 	Store__Volume volume;
 	Store__VolumeUsage *usage; /* only of an unclaimed one */
 	enum standing standing;
+	bool is_old_copy; /* as in VolumeView */
 };
 
 static struct entry entry_of_record(const Store__Volume *v)
@@ -37,9 +38,12 @@ static struct entry entry_of_record(const Store__Volume *v)
 	return e;
 }
 
-static struct entry entry_of_usage(const struct jsl_store_node *n, Store__VolumeUsage *u)
+/* @twin is the record with the same id, or NULL. */
+static struct entry entry_of_usage(const struct jsl_store_node *n, Store__VolumeUsage *u,
+				   const Store__Volume *twin)
 {
-	struct entry e = {STORE__VOLUME__INIT, u, UNCLAIMED};
+	struct entry e = {STORE__VOLUME__INIT, u, UNCLAIMED,
+			  twin != NULL && jsl_volume_is_attached(twin)};
 
 	e.volume.id = u->id;
 	e.volume.name = u->name;
@@ -68,10 +72,12 @@ static size_t list_unclaimed(const struct jsl_store *s, struct entry *to)
 			Store__VolumeUsage *u = n->disk->of[k];
 			const Store__Volume *v = jsl_state_volume(&s->state, u->id);
 
-			if (v != NULL && jsl_store__volume_usage(s, v) == u)
+			if (v != NULL &&
+			    jsl_copy_role_of(v, n->disk->disk, u->generation) !=
+				    JSL_COPY_UNKNOWN)
 				continue;
 			if (to != NULL)
-				to[count] = entry_of_usage(n, u);
+				to[count] = entry_of_usage(n, u, v);
 			count++;
 		}
 	}
@@ -118,7 +124,8 @@ static bool has_id(const struct entry *e, const char *text)
 {
 	char id[17];
 
-	snprintf(id, sizeof(id), "%016" PRIx64, e->volume.id);
+	snprintf(id, sizeof(id), "%016" PRIx64,
+		 e->is_old_copy ? e->volume.generation : e->volume.id);
 	return strcmp(id, text) == 0;
 }
 
@@ -171,6 +178,7 @@ static Store__VolumeView view_of(const struct jsl_store *s, struct entry *e)
 		return jsl_store__volume_view(s, &e->volume);
 	view.volume = &e->volume;
 	view.is_unclaimed = true;
+	view.has_is_old_copy = view.is_old_copy = e->is_old_copy;
 	view.usage = e->usage;
 	return view;
 }
@@ -234,6 +242,19 @@ static void refuse_standing(struct jsl_store *s, struct jsl_store_waiter *w,
 			  texts[e->standing]);
 }
 
+const Store__Volume *jsl_store__find_attached(struct jsl_store *s,
+					      struct jsl_store_waiter *w)
+{
+	struct entry e;
+
+	if (!find(s, w, false, &e))
+		return NULL;
+	if (e.standing == ATTACHED)
+		return jsl_state_volume(&s->state, e.volume.id);
+	refuse_standing(s, w, &e);
+	return NULL;
+}
+
 void jsl_store__serve_resize_volume(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const struct jsl_state *st = &s->state;
@@ -291,6 +312,11 @@ static void delete_attached(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "the function %s uses this volume; delete the function "
 				  "first (jsl-client undeploy %s)",
 				  v->name, v->name);
+	else if (v->move != NULL)
+		jsl_store__refuse(s, w, CONFLICT,
+				  "the volume %s is being moved; try again when it has "
+				  "arrived",
+				  v->name);
 	else if (jsl_store__volume_is_rolling_out(s, v))
 		jsl_store__refuse(s, w, CONFLICT,
 				  "a deployment of %s is starting with this volume; try "
@@ -310,6 +336,18 @@ static bool gives_up_disk(const struct jsl_store *s, const struct jsl_store_wait
 	       jsl_store__disk_reporter(s, v->disk, NULL) == NULL;
 }
 
+static void delete_old_copy(struct jsl_store *s, struct jsl_store_waiter *w,
+			    Store__Volume v)
+{
+	Store__VolumeCopy copy = STORE__VOLUME_COPY__INIT, *list = &copy;
+
+	copy.disk = v.disk;
+	copy.generation = v.generation;
+	v.obsolete = &list;
+	v.n_obsolete = 1;
+	append(s, w, JSL_STORE_COMMAND(DELETE_COPY), &v);
+}
+
 /* The first copy of a repeated RPC may have deleted another volume with this name. A
  * directory that was moved from a lost disk still has the id of its record there. */
 static void delete_unclaimed(struct jsl_store *s, struct jsl_store_waiter *w,
@@ -324,6 +362,8 @@ static void delete_unclaimed(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "the request was interrupted, and %s now names an "
 				  "unclaimed volume; to delete that, name it by its id",
 				  w->rpc->name);
+	else if (e->is_old_copy)
+		delete_old_copy(s, w, e->volume);
 	else if (twin != NULL && gives_up_disk(s, w, twin))
 		append(s, w, JSL_STORE_COMMAND(DROP_VOLUME), twin);
 	else

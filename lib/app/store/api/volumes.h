@@ -9,6 +9,10 @@
 
 #include "app/store/leader/rpc.h"
 
+/** The attached volume that @w names, or NULL after a refusal. */
+const Store__Volume *jsl_store__find_attached(struct jsl_store *s,
+					      struct jsl_store_waiter *w);
+
 void jsl_store__serve_volumes(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_resize_volume(struct jsl_store *s, struct jsl_store_waiter *w);
 void jsl_store__serve_delete_volume(struct jsl_store *s, struct jsl_store_waiter *w);

@@ -3,6 +3,7 @@
 
 #include "app/store/leader/disks.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/model/copies.h"
 
 #define REPORTS_MS 3000 /* a new leader waits so long for the reports */
 
@@ -17,6 +18,15 @@ static int compare_ids(const void *a, const void *b)
 	const Store__VolumeUsage *y = *(Store__VolumeUsage *const *)b;
 
 	return (x->id > y->id) - (x->id < y->id);
+}
+
+void jsl_store__disks_changed(struct jsl_store *s)
+{
+	for (size_t i = 0; i < s->session.nodes.by_id.n; i++) {
+		struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
+
+		n->subscriber.lacks_volumes |= n->disk != NULL;
+	}
 }
 
 void jsl_store__disk_changed(struct jsl_store *s, uint64_t disk)
@@ -68,21 +78,60 @@ const struct jsl_store_node *jsl_store__disk_worker(const struct jsl_store *s,
 	return n;
 }
 
+Store__VolumeUsage *jsl_store__directory(const struct jsl_store_node *n, uint64_t id)
+{
+	const Store__VolumeUsage sought = {.id = id}, *key = &sought;
+	Store__VolumeUsage **found;
+
+	if (n == NULL || n->disk->n_of == 0)
+		return NULL;
+	found = bsearch(&key, n->disk->of, n->disk->n_of, sizeof(void *), compare_ids);
+	return found != NULL ? *found : NULL;
+}
+
 /* Among duplicates, the worker of the record counts. */
 Store__VolumeUsage *jsl_store__volume_usage(const struct jsl_store *s,
 					    const Store__Volume *v)
 {
 	const struct jsl_store_node *n =
 		jsl_order_get(&s->session.nodes.by_id, v->worker);
-	const Store__VolumeUsage sought = {.id = v->id}, *key = &sought;
-	Store__VolumeUsage **found;
+	Store__VolumeUsage *u;
 
 	if (n == NULL || !reports(n, v->disk))
 		n = jsl_store__disk_reporter(s, v->disk, NULL);
-	if (n == NULL || n->disk->n_of == 0)
-		return NULL;
-	found = bsearch(&key, n->disk->of, n->disk->n_of, sizeof(void *), compare_ids);
-	return found != NULL && (*found)->generation == v->generation ? *found : NULL;
+	u = jsl_store__directory(n, v->id);
+	return u != NULL && jsl_copy_role_of(v, v->disk, u->generation) ==
+				       JSL_COPY_CURRENT
+		       ? u
+		       : NULL;
+}
+
+Store__VolumeUsage *jsl_store__target_usage(const struct jsl_store *s,
+					    const Store__Volume *v)
+{
+	const Store__VolumeCopy *target = v->move->target;
+	Store__VolumeUsage *u =
+		jsl_store__directory(jsl_store__disk_worker(s, target->disk), v->id);
+
+	return u != NULL && u->generation == target->generation ? u : NULL;
+}
+
+const struct jsl_store_node *jsl_store__lister(const struct jsl_store *s,
+					       const Store__Volume *v)
+{
+	const struct jsl_store_node *best = jsl_store__disk_worker(s, v->disk);
+
+	if (best != NULL)
+		return best;
+	for (size_t i = 0; i < s->session.nodes.by_id.n; i++) {
+		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
+
+		if (n->disk != NULL && n->disk->has_repository &&
+		    (best == NULL ||
+		     (best->disk->repository == 0 && n->disk->repository != 0)))
+			best = n;
+	}
+	return best;
 }
 
 bool jsl_store__awaits_disks(const struct jsl_store *s)

@@ -15,6 +15,8 @@ void jsl_store__set_disk(struct jsl_store *s, struct jsl_store_node *n,
 
 /** Lets the next page to each worker that reports @disk carry the records of @disk. */
 void jsl_store__disk_changed(struct jsl_store *s, uint64_t disk);
+/** Likewise for all disks. */
+void jsl_store__disks_changed(struct jsl_store *s);
 
 /** A worker other than @except, which may be NULL, that reports @disk; or NULL. */
 const struct jsl_store_node *
@@ -27,6 +29,17 @@ const struct jsl_store_node *jsl_store__disk_worker(const struct jsl_store *s,
 /** The directory of @v as a worker reports it (borrowed), or NULL. */
 Store__VolumeUsage *jsl_store__volume_usage(const struct jsl_store *s,
 					    const Store__Volume *v);
+
+/** Likewise for the target of the move of @v. */
+Store__VolumeUsage *jsl_store__target_usage(const struct jsl_store *s,
+					    const Store__Volume *v);
+/** Likewise for the directory @id of any generation on the disk of @n, which may be NULL.
+ */
+Store__VolumeUsage *jsl_store__directory(const struct jsl_store_node *n, uint64_t id);
+
+/** The worker that most probably has the repository of @v, or NULL. */
+const struct jsl_store_node *jsl_store__lister(const struct jsl_store *s,
+					       const Store__Volume *v);
 
 /** True while a new leader may still lack the reports of workers that are up. */
 bool jsl_store__awaits_disks(const struct jsl_store *s);

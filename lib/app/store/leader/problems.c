@@ -226,9 +226,9 @@ static void merge_volume(struct jsl_store *s, const Store__Volume *volume)
 	snprintf(message, sizeof(message),
 		 "The function %s is down, because its volume is on worker %" PRIu64
 		 ", which is down or no longer has that disk. Start the worker. If the "
-		 "disk is lost, undeploy the function, delete the volume, deploy again, "
-		 "and import an archive.",
-		 volume->name, volume->worker);
+		 "disk is lost, an administrator can run jsl-client volume %s restore "
+		 "latest --accept-loss.",
+		 volume->name, volume->worker, volume->name);
 	p = problem_of(v, JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE));
 	p.message = message;
 	merge(s, &p);

@@ -110,7 +110,7 @@ static Store__Volume **add_volumes(struct jsl_store *s, struct draft *d)
 	for (size_t i = 0; list->of != NULL && i < all->n; i++) {
 		Store__Volume *v = jsl_order_at(all, i);
 
-		if (v->disk == disk)
+		if (jsl_volume_names_disk(v, disk))
 			list->of[list->n_of++] = v;
 	}
 	return list->of;
@@ -206,6 +206,8 @@ void jsl_store__publish(struct jsl_store *s, const struct jsl_state_effect *e)
 		log_change(&s->session.publisher, e->touched[i]);
 	if (e->touched_owner != 0 && JSL_RULE(W1_OWNER))
 		log_owner(s, e->touched_owner);
+	if (e->has_other_disks)
+		jsl_store__disks_changed(s);
 	if (e->has_disk)
 		jsl_store__disk_changed(s, e->disk);
 	if (seq < s->session.publisher.seq || e->has_disk)

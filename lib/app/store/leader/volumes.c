@@ -5,6 +5,7 @@
 
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/disks.h"
+#include "app/store/leader/moves.h"
 #include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/state/volumes.h"
@@ -108,7 +109,7 @@ static void refuse_placement(struct jsl_store *s, struct jsl_store_waiter *w,
 }
 
 /* The store has no source of random bytes, so this is a hash under its random seed. */
-static uint64_t random_id(struct jsl_store *s)
+uint64_t jsl_store__volume_id(struct jsl_store *s)
 {
 	const uint64_t unique[] = {++s->session.volumes.n_ids, s->time.now_us};
 	const uint64_t key[] = {s->opts.seed, s->session.number};
@@ -127,8 +128,8 @@ static void add_record(struct jsl_store *s, struct jsl_store_waiter *w, Store__V
 
 	if (!jsl_store__admit(s, w, &context))
 		return;
-	v.id = random_id(s);
-	v.generation = random_id(s);
+	v.id = jsl_store__volume_id(s);
+	v.generation = jsl_store__volume_id(s);
 	v.disk = n->disk->disk;
 	v.worker = n->node.id;
 	v.created = s->time.wall_ms;
@@ -166,7 +167,12 @@ static void check_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 	const struct jsl_store_node *first = jsl_store__disk_reporter(s, v->disk, NULL);
 	const struct jsl_store_node *second = jsl_store__disk_reporter(s, v->disk, first);
 
-	if (second != NULL)
+	if (v->move != NULL)
+		jsl_store__refuse(s, w, STORE__CODE__VOLUME_CONFLICT,
+				  "the volume is being moved to worker %" PRIu64
+				  "; deploy again when it has arrived",
+				  v->move->worker);
+	else if (second != NULL)
 		jsl_store__refuse(s, w, STORE__CODE__VOLUME_UNAVAILABLE,
 				  "the workers %" PRIu64 " and %" PRIu64
 				  " both have the disk of the volume, so one of them has "
@@ -195,7 +201,7 @@ bool jsl_store__volume_is_ready(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (v->id != 0) {
 		w->rollout->volume = v->id;
 		if (v->state == JSL_VOLUME_STATE(READY) && n != NULL &&
-		    n->node.id == v->worker)
+		    n->node.id == v->worker && v->move == NULL)
 			return true;
 		check_worker(s, w, v);
 	} else if (w->rollout->volume_ticket <= s->outbox.done_ticket) {
@@ -267,7 +273,8 @@ void jsl_store__reply_when_released(struct jsl_store *s, struct jsl_store_waiter
 
 /* ---- records and reports ---- */
 
-static void append(struct jsl_store *s, Store__Command__Kind kind, Store__Volume v)
+void jsl_store__append_volume(struct jsl_store *s, Store__Command__Kind kind,
+			      Store__Volume v)
 {
 	Store__Command c = STORE__COMMAND__INIT;
 
@@ -278,13 +285,13 @@ static void append(struct jsl_store *s, Store__Command__Kind kind, Store__Volume
 }
 
 /* The first worker that reports a disk to a new leader may have only a copy of it. */
-static void move(struct jsl_store *s, Store__Volume v, const struct jsl_store_node *to)
+static void follow(struct jsl_store *s, Store__Volume v, const struct jsl_store_node *to)
 {
 	v.worker = to->node.id;
 	if (jsl_store__awaits_disks(s) && JSL_RULE(S49_GRACE))
 		s->session.volumes.looks_again = true;
 	else
-		append(s, STORE__COMMAND__KIND__MOVE_VOLUME, v);
+		jsl_store__append_volume(s, STORE__COMMAND__KIND__FOLLOW_DISK, v);
 }
 
 /*
@@ -296,13 +303,13 @@ static void abandon(struct jsl_store *s, const Store__Volume *v)
 {
 	if (s->opts.accepted_loss && v->created_at <= s->session.opened_at &&
 	    JSL_RULE(S49_LOSS))
-		append(s, STORE__COMMAND__KIND__DROP_VOLUME, *v);
+		jsl_store__append_volume(s, STORE__COMMAND__KIND__DROP_VOLUME, *v);
 	else if (v->state == JSL_VOLUME_STATE(CREATING) && !is_overdue(s, v) &&
 		 (jsl_store__awaits_disks(s) ||
 		  jsl_store__disk_worker(s, v->disk) != NULL))
 		s->session.volumes.looks_again = true;
 	else
-		append(s, STORE__COMMAND__KIND__ABANDON_VOLUME, *v);
+		jsl_store__append_volume(s, STORE__COMMAND__KIND__ABANDON_VOLUME, *v);
 }
 
 /* Appends the next command that @v needs. */
@@ -312,13 +319,15 @@ static void reconcile(struct jsl_store *s, const Store__Volume *v)
 	bool is_reported = n != NULL && jsl_store__volume_usage(s, v) != NULL;
 
 	if (n != NULL && !is_reported && jsl_volume_is_deleting(v))
-		append(s, STORE__COMMAND__KIND__DROP_VOLUME, *v);
+		jsl_store__append_volume(s, STORE__COMMAND__KIND__DROP_VOLUME, *v);
 	else if (is_reported && v->state == JSL_VOLUME_STATE(CREATING))
-		append(s, STORE__COMMAND__KIND__CONFIRM_VOLUME, *v);
+		jsl_store__append_volume(s, STORE__COMMAND__KIND__CONFIRM_VOLUME, *v);
 	else if (jsl_volume_is_pending(v) && !jsl_store__volume_is_rolling_out(s, v))
 		abandon(s, v);
 	else if (n != NULL && n->node.id != v->worker)
-		move(s, *v, n);
+		follow(s, *v, n);
+	else if (v->move != NULL)
+		jsl_store__advance_move(s, v);
 }
 
 static void note_news(struct jsl_store *s)
@@ -334,6 +343,8 @@ void jsl_store__take_disk(struct jsl_store *s, struct jsl_store_node *n,
 		return;
 	if (n->disk == NULL || report == NULL || n->disk->disk != report->disk)
 		jsl_store__problems_of_volumes_changed(s);
+	if (n->disk != NULL && (report == NULL || n->disk->disk != report->disk))
+		s->session.volumes.lost_at = jsl_store__now(s);
 	jsl_store__set_disk(s, n, report);
 	note_news(s);
 }

@@ -17,6 +17,7 @@ struct jsl_store_volumes {
 	bool looks_again;	 /* a record may need one at the next tick */
 	uint64_t ticket;	 /* of the last such command */
 	uint64_t tick_at;
+	uint64_t lost_at; /* when the last report has ended with its link */
 	uint64_t n_ids;
 };
 
@@ -38,6 +39,12 @@ void jsl_store__reply_when_released(struct jsl_store *s, struct jsl_store_waiter
 				    const Store__RpcReply *reply, const Store__Volume *v);
 /** Serves a waiter with such a reply. */
 void jsl_store__serve_release(struct jsl_store *s, struct jsl_store_waiter *w);
+
+/** A random number for an id or a generation. */
+uint64_t jsl_store__volume_id(struct jsl_store *s);
+/** Appends a command of the leader itself. No record gets another until it is applied. */
+void jsl_store__append_volume(struct jsl_store *s, Store__Command__Kind kind,
+			      Store__Volume v);
 
 /* ---- for the session ---- */
 

@@ -25,6 +25,8 @@ static const char *const code_names[JSL_FUNCTION_PROBLEM_CODES] = {
 	[JSL_FUNCTION_PROBLEM(EVICTED)] = "function_evicted",
 	[JSL_FUNCTION_PROBLEM(VOLUME_FULL)] = "volume_full",
 	[JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE)] = "volume_unavailable",
+	[JSL_FUNCTION_PROBLEM(SNAPSHOT_FAILING)] = "snapshot_failing",
+	[JSL_FUNCTION_PROBLEM(SNAPSHOT_OVERDUE)] = "snapshot_overdue",
 };
 
 const char *jsl_function_problem_str(Store__FunctionProblem__Code code)

@@ -10,12 +10,14 @@
 #include "app/store/model/settings.h"
 #include "app/store/objects/api_keys.h"
 #include "app/store/objects/changes.h"
+#include "app/store/objects/moves.h"
 #include "app/store/objects/settings.h"
 #include "app/store/objects/volumes.h"
+#include "base/cleanup.h"
 #include "base/rule.h"
 #include "base/util.h"
 
-static_assert(JSL_STATE_VOLUME_COST >= 4 * JSL_STORE_TEXT_MAX, "it covers both texts");
+static_assert(JSL_STATE_VOLUME_COST >= 5 * JSL_STORE_TEXT_MAX, "it covers all texts");
 
 /* ---- lifecycle ---- */
 
@@ -54,6 +56,7 @@ static void note_change(const struct jsl_state *st, const Store__Volume *v,
 			struct jsl_state_effect *e)
 {
 	e->has_disk = true;
+	e->has_other_disks |= v->move != NULL || v->n_obsolete > 0;
 	e->disk = v->disk;
 	e->volume = v->id;
 	if (jsl_volume_is_attached(v) && e->n_touched == 0)
@@ -67,6 +70,7 @@ int jsl_volumes_replace(struct jsl_state *st, const Store__Volume *next,
 	Store__Volume *old = jsl_state_volume(st, next->id);
 	int r = add_record(st, jsl_store_copy(&next->base));
 
+	e->has_other_disks = old->move != NULL;
 	note_change(st, next, e);
 	drop_record(st, old);
 	return r;
@@ -164,7 +168,10 @@ static bool may_add(const struct jsl_state *st, const Store__Volume *v)
 		       JSL_VOLUME_NO_OBSTACLE;
 }
 
-/* W9: the instances of a function whose volume is adopted have run without it. */
+/*
+ * W9: the instances of a function whose volume is adopted have run without it. V7: each
+ * call carries the revision, so it reaches no instance on the directory before a move.
+ */
 static int restart_function(struct jsl_state *st, char *name)
 {
 	Store__Settings settings = *jsl_state_settings(st, name);
@@ -205,7 +212,7 @@ static bool revise(const struct jsl_state *st, const Store__Command *c, Store__V
 	case JSL_STORE_COMMAND(CONFIRM_VOLUME):
 		v->state = JSL_VOLUME_STATE(READY);
 		return before.state == JSL_VOLUME_STATE(CREATING);
-	case JSL_STORE_COMMAND(MOVE_VOLUME): v->worker = c->volume->worker; return true;
+	case JSL_STORE_COMMAND(FOLLOW_DISK): v->worker = c->volume->worker; return true;
 	case JSL_STORE_COMMAND(RESIZE_VOLUME):
 		v->size_mb = c->volume->size_mb;
 		return may_change(st, c, &before) && jsl_volume_is_sound(v) &&
@@ -215,7 +222,7 @@ static bool revise(const struct jsl_state *st, const Store__Command *c, Store__V
 		return jsl_volume_is_pending(&before) || !JSL_RULE(S49_ABANDON);
 	default:
 		v->state = JSL_VOLUME_STATE(DELETING);
-		return may_change(st, c, &before) &&
+		return may_change(st, c, &before) && v->move == NULL &&
 		       (jsl_state_function(st, v->name, 0) == NULL ||
 			!JSL_RULE(S49_DEPLOYED));
 	}
@@ -235,6 +242,25 @@ static int change(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 	if (!revise(st, c, &next))
 		return jsl_command_refuse(e, STORE__CODE__SUPERSEDED);
 	return jsl_volumes_replace(st, &next, e);
+}
+
+static int move(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
+{
+	bool has_caller = c->kind == JSL_STORE_COMMAND(BEGIN_MOVE);
+	struct jsl_move_draft d;
+	const Store__Volume *now;
+	int r;
+
+	if (c->volume == NULL)
+		return JSL_E_CORRUPT;
+	now = jsl_state_volume(st, c->volume->id);
+	if (now == NULL || (has_caller && !may_change(st, c, now)) ||
+	    !jsl_move_draft(&d, st, c, now) || !jsl_volume_is_sound(&d.volume))
+		return jsl_command_refuse(e, STORE__CODE__SUPERSEDED);
+	r = jsl_volumes_replace(st, &d.volume, e);
+	if (r < 0 || c->kind != JSL_STORE_COMMAND(FINISH_MOVE) || e->n_touched == 0)
+		return r;
+	return restart_function(st, jsl_state_volume(st, c->volume->id)->name);
 }
 
 static int drop(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
@@ -296,14 +322,19 @@ static int load(struct jsl_state *st, const Store__Snapshot *head,
 	return r;
 }
 
-/* A record that was pending in the backup may have got data since then. The next leader
- * would delete that data, whereas a directory without a record waits for adoption. */
+/*
+ * A record that was pending in the backup may have got data since then. The next leader
+ * would delete that data, whereas a directory without a record waits for adoption. A move
+ * may have ended either way, so either of its directories may have the newest data.
+ */
 static int restore(struct jsl_state *st, uint64_t wall_us)
 {
 	(void)wall_us;
 	for (size_t i = st->volumes.n; i-- > 0;) {
 		Store__Volume *v = jsl_order_at(&st->volumes, i);
 
+		if (JSL_RULE(S50_RESTORE))
+			jsl_store_release(jsl_steal(&v->move));
 		if (jsl_volume_is_pending(v) && JSL_RULE(S49_RESTORE))
 			drop_record(st, v);
 	}
@@ -348,11 +379,16 @@ static void check(const struct jsl_state *st)
 static const struct jsl_command_type commands[] = {
 	{JSL_STORE_COMMAND(ADD_VOLUME), JSL_STORE_FORMAT_0_5, add},
 	{JSL_STORE_COMMAND(CONFIRM_VOLUME), JSL_STORE_FORMAT_0_5, change},
-	{JSL_STORE_COMMAND(MOVE_VOLUME), JSL_STORE_FORMAT_0_5, change},
+	{JSL_STORE_COMMAND(FOLLOW_DISK), JSL_STORE_FORMAT_0_5, change},
 	{JSL_STORE_COMMAND(RESIZE_VOLUME), JSL_STORE_FORMAT_0_5, change},
 	{JSL_STORE_COMMAND(ABANDON_VOLUME), JSL_STORE_FORMAT_0_5, change},
 	{JSL_STORE_COMMAND(DELETE_VOLUME), JSL_STORE_FORMAT_0_5, change},
 	{JSL_STORE_COMMAND(DROP_VOLUME), JSL_STORE_FORMAT_0_5, drop},
+	{JSL_STORE_COMMAND(BEGIN_MOVE), JSL_STORE_FORMAT_0_5, move},
+	{JSL_STORE_COMMAND(ADVANCE_MOVE), JSL_STORE_FORMAT_0_5, move},
+	{JSL_STORE_COMMAND(FINISH_MOVE), JSL_STORE_FORMAT_0_5, move},
+	{JSL_STORE_COMMAND(ABORT_MOVE), JSL_STORE_FORMAT_0_5, move},
+	{JSL_STORE_COMMAND(DELETE_COPY), JSL_STORE_FORMAT_0_5, move},
 };
 
 const struct jsl_object_kind jsl_volume_kind = {

@@ -145,6 +145,7 @@ struct jsl_state_effect {
 	uint64_t touched_owner;
 	/* The record with the id `volume` has changed, which is on `disk`. */
 	bool has_disk;
+	bool has_other_disks; /* it names further disks, or has done so */
 	uint64_t volume, disk;
 };
 

@@ -27,6 +27,14 @@ Store__Volume *jsl_state_volume_of(const struct jsl_state *st, const char *name)
 	return NULL;
 }
 
+bool jsl_volume_names_disk(const Store__Volume *v, uint64_t disk)
+{
+	for (size_t i = 0; i < v->n_obsolete; i++)
+		if (v->obsolete[i]->disk == disk)
+			return true;
+	return v->disk == disk || (v->move != NULL && v->move->target->disk == disk);
+}
+
 /* ---- limits ---- */
 
 bool jsl_state_disk_has_room(const struct jsl_state *st, uint64_t disk)
@@ -36,7 +44,8 @@ bool jsl_state_disk_has_room(const struct jsl_state *st, uint64_t disk)
 	for (size_t i = 0; i < st->volumes.n; i++) {
 		const Store__Volume *v = jsl_order_at(&st->volumes, i);
 
-		n += v->disk == disk;
+		n += v->disk == disk ||
+		     (v->move != NULL && v->move->target->disk == disk);
 	}
 	return n < JSL_STATE_VOLUMES_PER_DISK;
 }
@@ -103,11 +112,27 @@ bool jsl_state_volume_may_take_name(const struct jsl_state *st, const Store__Vol
 	       jsl_state_is_revoked(holder->owner);
 }
 
+static bool has_sound_move(const Store__Volume *v)
+{
+	const Store__VolumeMove *m = v->move;
+
+	if (v->n_obsolete > JSL_STATE_OBSOLETE_MAX ||
+	    (v->move_problem != NULL && strlen(v->move_problem) > JSL_STORE_TEXT_MAX) ||
+	    jsl_copy_role_of(v, v->disk, v->generation) != JSL_COPY_CURRENT)
+		return false;
+	if (m == NULL)
+		return true;
+	return jsl_volume_is_attached(v) && v->state == JSL_VOLUME_STATE(READY) &&
+	       jsl_copy_role_of(v, m->target->disk, m->target->generation) ==
+		       JSL_COPY_TARGET &&
+	       (m->snapshot != NULL ? jsl_is_snapshot_id(m->snapshot) : !m->accepts_loss);
+}
+
 /* The rules for paths are left out, because a later release may tighten them. */
 bool jsl_volume_is_sound(const Store__Volume *v)
 {
 	if (v->id == 0 || v->id == UINT64_MAX || strlen(v->name) > JSL_STORE_TEXT_MAX ||
-	    strlen(v->path) > JSL_STORE_TEXT_MAX)
+	    strlen(v->path) > JSL_STORE_TEXT_MAX || !has_sound_move(v))
 		return false;
 	if (jsl_volume_is_deleting(v))
 		return true;

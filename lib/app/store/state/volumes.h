@@ -11,12 +11,14 @@
  * A pending record and a record that is being deleted do not reserve their name.
  */
 
+#include "app/store/model/copies.h"
 #include "app/store/state/state.h"
 
 #define JSL_VOLUME_STATE(state) STORE__VOLUME__STATE__##state
 
 #define JSL_STATE_VOLUME_COST	   2048
 #define JSL_STATE_VOLUMES_PER_DISK 1000
+#define JSL_STATE_OBSOLETE_MAX	   4 /* directories in a record */
 
 enum jsl_volume_obstacle {
 	JSL_VOLUME_NO_OBSTACLE,
@@ -41,6 +43,9 @@ static inline bool jsl_volume_is_pending(const Store__Volume *v)
 {
 	return !v->was_deployed && !jsl_volume_is_deleting(v);
 }
+
+/** True if the worker of @disk needs the record @v. */
+bool jsl_volume_names_disk(const Store__Volume *v, uint64_t disk);
 
 /** The record with @id, or NULL. */
 Store__Volume *jsl_state_volume(const struct jsl_state *st, uint64_t id);

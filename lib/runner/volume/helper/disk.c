@@ -33,7 +33,7 @@ static struct {
 	uint64_t bytes;
 } behind;
 
-static uint64_t spare_bytes(int fd)
+uint64_t spare_bytes(int fd)
 {
 	struct statvfs fs;
 	uint64_t free_bytes;

@@ -32,6 +32,10 @@ enum {
 
 extern struct jsl_volume_request request;
 
+/** The path of the directory @which of volume_proto.h, and a descriptor of it. */
+const char *place_of(int which);
+int open_top(int which);
+
 /** Call @fn with low CPU and I/O priority, and return to the present priority. */
 void run_in_background(void (*fn)(void));
 
@@ -43,6 +47,7 @@ void run_in_parallel(size_t n, void (*fn)(void *arg, size_t i), void *arg);
 /** The reply of a task that succeeds. */
 extern struct jsl_volume_reply outcome;
 
+void send_reply(const struct jsl_volume_reply *reply);
 __attribute__((noreturn)) void finish(void);
 __attribute__((noreturn, format(printf, 2, 3))) void fail(int err, const char *fmt, ...);
 
@@ -141,6 +146,9 @@ void set_attributes(int dir, const char *name, mode_t mode, struct timespec mtim
 
 /* disk.c */
 
+/** The free space of the disk of @fd beyond the reserve. */
+uint64_t spare_bytes(int fd);
+
 /** Fail unless @bytes can be written beside @fd without using the reserve. */
 void claim_space(int fd, uint64_t bytes);
 
@@ -207,6 +215,9 @@ void index_commit(const int dirs[JSL_VOLUME_DIRS]);
 
 /* measure.c */
 
+/** Call this before the others, with the directory of the task or -1. */
+void note_file_system(int top);
+
 /** The bytes that the inode @st adds to jsl_volume_result.bytes. */
 uint64_t cost_of(const struct stat *st);
 
@@ -260,10 +271,15 @@ void input_close(struct archive *tar);
 /** Fail with the error of @a. */
 __attribute__((noreturn)) void input_fail(struct archive *a);
 
-/* mirror.c, export.c and import.c */
+/* mirror.c, export.c, import.c and snapshots.c */
 
 void mirror(const int dirs[JSL_VOLUME_DIRS]);
 void export_tree(int top);
 void import_tree(int top);
+void back_up(int top); /* or -1 */
+void restore(int top);
+void list_snapshots(void);
+void expire(void);
+void verify(void);
 
 #endif

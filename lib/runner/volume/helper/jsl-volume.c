@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * jsl-volume runs one task of jsl/volume.h: it measures, mirrors, exports, imports or
- * clears a directory. The runner starts it in a sandbox; see volume_proto.h.
+ * clears a directory, or runs restic. The runner starts it in a sandbox; see
+ * volume_proto.h.
  */
 
 #include "config.h"
@@ -111,22 +112,25 @@ static void set_up_process(void)
 	umask(0);
 }
 
-static int open_top(int which)
+const char *place_of(int which)
 {
 	static const char *const places[] = JSL_VOLUME_PLACES;
-	bool is_written = which != JSL_VOLUME_DIR || request.kind == JSL_VOLUME_CLEAR ||
-			  request.kind == JSL_VOLUME_IMPORT;
-	char name[32];
-	int fd;
+	static char names[JSL_VOLUME_DIRS][32];
 
 	if (request.is_sandboxed)
-		snprintf(name, sizeof(name), "%s", places[which]);
-	else
-		snprintf(name, sizeof(name), "/proc/self/fd/%d",
-			 JSL_VOLUME_FD_DIRS + which);
-	fd = open(name, O_RDONLY | O_DIRECTORY);
-	if (fd < 0 && errno == EACCES && is_written && chmod(name, S_IRWXU) == 0)
-		fd = open(name, O_RDONLY | O_DIRECTORY);
+		return places[which];
+	snprintf(names[which], sizeof(names[which]), "/proc/self/fd/%d",
+		 JSL_VOLUME_FD_DIRS + which);
+	return names[which];
+}
+
+int open_top(int which)
+{
+	int fd = open(place_of(which), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (fd < 0 && errno == EACCES && jsl_volume_writes(request.kind, which) &&
+	    chmod(place_of(which), S_IRWXU) == 0)
+		fd = open(place_of(which), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd < 0)
 		fail_to("open");
 	return fd;
@@ -134,27 +138,26 @@ static int open_top(int which)
 
 static void run_task(void)
 {
-	int dirs[JSL_VOLUME_DIRS] = {open_top(JSL_VOLUME_DIR)};
+	int top = request.has_dir ? open_top(JSL_VOLUME_DIR) : -1;
 
+	note_file_system(top);
+	if (request.kind != JSL_VOLUME_MIRROR &&
+	    !jsl_volume_is_urgent(request.kind, request.restic.is_urgent))
+		lower_priority();
 	switch (request.kind) {
-	case JSL_VOLUME_MEASURE:
-		lower_priority();
-		measure(dirs[JSL_VOLUME_DIR]);
-		break;
+	case JSL_VOLUME_MEASURE: measure(top); break;
 	case JSL_VOLUME_MIRROR:
-		dirs[JSL_VOLUME_DIR_MIRROR] = open_top(JSL_VOLUME_DIR_MIRROR);
-		dirs[JSL_VOLUME_DIR_INDEX] = open_top(JSL_VOLUME_DIR_INDEX);
-		mirror(dirs);
+		mirror((const int[JSL_VOLUME_DIRS]){top, open_top(JSL_VOLUME_DIR_MIRROR),
+						    open_top(JSL_VOLUME_DIR_INDEX)});
 		break;
-	case JSL_VOLUME_EXPORT:
-		lower_priority();
-		export_tree(dirs[JSL_VOLUME_DIR]);
-		break;
-	case JSL_VOLUME_IMPORT: import_tree(dirs[JSL_VOLUME_DIR]); break;
-	case JSL_VOLUME_CLEAR:
-		lower_priority();
-		clear(dirs[JSL_VOLUME_DIR]);
-		break;
+	case JSL_VOLUME_EXPORT: export_tree(top); break;
+	case JSL_VOLUME_IMPORT: import_tree(top); break;
+	case JSL_VOLUME_CLEAR: clear(top); break;
+	case JSL_VOLUME_BACKUP: back_up(top); break;
+	case JSL_VOLUME_RESTORE: restore(top); break;
+	case JSL_VOLUME_LIST: list_snapshots(); break;
+	case JSL_VOLUME_EXPIRE: expire(); break;
+	case JSL_VOLUME_VERIFY: verify(); break;
 	default: fail(-EPROTO, "jsl-volume belongs to another version of libjsl");
 	}
 }
@@ -170,9 +173,8 @@ int main(void)
 	}
 	if (n != sizeof(request))
 		fail(-EPROTO, "jsl-volume belongs to another version of libjsl");
-	if (request.dir_err != 0)
-		fail((int)request.dir_err, "cannot open a directory of the volume: %s",
-		     strerror((int)-request.dir_err));
+	if (request.open_err != 0)
+		fail((int)request.open_err, "%s", request.open_message);
 	set_up_process();
 	run_task();
 	finish();

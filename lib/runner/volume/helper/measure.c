@@ -8,8 +8,10 @@
 #include "config.h"
 
 #include <fcntl.h>
+#include <linux/magic.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/statfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -34,10 +36,26 @@ struct survey {
 	struct timespec start;
 };
 
+static bool is_on_xfs;
+
+/*
+ * XFS reserves up to twice the length of a growing file beyond its end, and takes that
+ * space back when it needs it.
+ */
 uint64_t cost_of(const struct stat *st)
 {
-	return jsl_max(jsl_max((uint64_t)st->st_size, (uint64_t)st->st_blocks * 512),
-		       BLOCK_BYTES);
+	uint64_t length = (uint64_t)st->st_size, space = (uint64_t)st->st_blocks * 512;
+
+	if (is_on_xfs && S_ISREG(st->st_mode) && space > length)
+		space -= jsl_min(space, 2 * length);
+	return jsl_max(jsl_max(length, space), BLOCK_BYTES);
+}
+
+void note_file_system(int top)
+{
+	struct statfs fs;
+
+	is_on_xfs = fstatfs(top, &fs) == 0 && fs.f_type == XFS_SUPER_MAGIC;
 }
 
 void count_inode(const struct stat *st)

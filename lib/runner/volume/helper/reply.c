@@ -21,7 +21,7 @@ enum { SHOWN_BYTES = 160 }; /* of a name */
 
 struct jsl_volume_reply outcome;
 
-static void send_reply(const struct jsl_volume_reply *reply)
+void send_reply(const struct jsl_volume_reply *reply)
 {
 	if (send(JSL_VOLUME_FD_CONTROL, reply, sizeof(*reply), MSG_NOSIGNAL) < 0)
 		_exit(1);

@@ -7,6 +7,8 @@ import { confirmOwner } from "./owner.js";
 
 export const pathOf = name => `functions/${encodeURIComponent(name)}`;
 
+export const volumePath = name => `volumes/${encodeURIComponent(name)}`;
+
 /** @param {string} target NAME or NAME@VERSION */
 export const urlOf = target => new URL(`fn/${target}/`, location.href).href;
 

@@ -11,6 +11,7 @@ import { showResources } from "./resources.js";
 import { goTo, pathOf } from "./routes.js";
 import { showSchedule } from "./schedule.js";
 import { showVariables } from "./variables.js";
+import { showSnapshots } from "./snapshots.js";
 import { showVolume } from "./volume.js";
 
 async function remove() {
@@ -33,6 +34,7 @@ export const settingsTab = {
 		showAccess(fn);
 		showDomains(fn);
 		showVolume(fn);
+		showSnapshots(fn);
 		showResources(fn);
 	},
 };

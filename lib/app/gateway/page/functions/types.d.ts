@@ -51,12 +51,23 @@ interface ListedFunction extends FunctionVersion {
 }
 
 /** The optional fields are present if its worker has reported them. */
-interface Volume extends Record<"name" | "path" | "state", string> {
+interface Volume extends Record<"id" | "name" | "path" | "state", string> {
 	volume_mb: number;
 	worker: number | string;
 	used_bytes?: number;
 	files?: number;
 	problem?: string;
+	repository?: "local" | "external" | "none";
+	last_snapshot?: Snapshot;
+	pending_snapshots?: number;
+	snapshot_problem?: string;
+}
+
+/** The optional fields are present in a list. */
+interface Snapshot extends Record<"id" | "time", string> {
+	kind?: string;
+	version?: number;
+	bytes?: number;
 }
 
 interface DeployedFunction extends ListedFunction {

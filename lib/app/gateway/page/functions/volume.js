@@ -7,7 +7,7 @@ import { count, size, visible } from "../format.js";
 import { download } from "../transfer.js";
 import { facts, textInput } from "./controls.js";
 import { change, current, release } from "./current.js";
-import { patchFunction, sendChange } from "./routes.js";
+import { patchFunction, sendChange, volumePath } from "./routes.js";
 
 const MB = 2 ** 20;
 const DEFAULT_MB = 1024;
@@ -15,10 +15,13 @@ const WARNING_SHARE = 0.8;
 // A link cannot send the API key, so the browser has to hold the whole archive.
 const DOWNLOAD_MAX_BYTES = 512 * MB;
 const TONES = { ready: "good", unavailable: "bad" };
+const REPOSITORIES = {
+	local: "Local only, on the worker's own disk",
+	external: "In an external repository",
+	none: "None",
+};
 const RULES =
 	"A function with a volume runs one instance of its newest version, on one worker. It cannot have aliases, a schedule or jobs.";
-
-const volumePath = name => `volumes/${encodeURIComponent(name)}`;
 
 const sizeInput = mb => el("input", { type: "number", min: "1", required: true, value: `${mb}` });
 
@@ -72,10 +75,12 @@ export function volumeUsage({ used_bytes, volume_mb, state }) {
 
 /** @param {Volume} volume */
 function rowsOf(volume) {
-	const { name, path, files, worker, problem } = volume;
+	const { name, path, files, worker, repository } = volume;
+	const problem = volume.problem ?? volume.snapshot_problem;
 	return [
 		["Path", el("code", "", visible(path)), small(`on worker ${worker}`)],
 		["Usage", ...volumeUsage(volume), files === undefined ? "" : small(count(files, "file"))],
+		...(repository ? [["Snapshots", REPOSITORIES[repository]]] : []),
 		...(problem ? [["Problem", el("span", "bad", visible(problem))]] : []),
 		["Export", el("code", "", `jsl-client volume ${name} export ${name}.tar`)],
 	];

@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Takes, lists and restores snapshots, and moves a volume. A snapshot and a restore end
+ * with their request. A move belongs to the cluster, and the client only watches it.
+ */
+
+#include "config.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "app/client/api/request.h"
+#include "app/client/api/volumes.h"
+#include "app/client/base/json.h"
+#include "app/client/base/print.h"
+#include "app/client/commands/consent.h"
+#include "app/client/commands/snapshots.h"
+#include "app/client/output/snapshot.h"
+#include "app/client/output/volume.h"
+#include "base/cleanup.h"
+
+#define POLL_US	      200000
+#define WORKER_DIGITS 18 /* fit into any integer */
+
+/* ---- requests ---- */
+
+struct watch {
+	const struct client *client;
+	const json_t *volume;
+	time_t looked_s;
+};
+
+static void look(void *arg)
+{
+	struct watch *w = arg;
+	json_auto_t *volume = NULL;
+
+	if (client_now_s() == w->looked_s || !client_volume_shows_progress())
+		return;
+	w->looked_s = client_now_s();
+	volume = client_volume_try_get(w->client, client_string(w->volume, "id", ""));
+	client_volume_print_progress(volume);
+}
+
+/* Sends @body once. Returns like client_answer(). */
+static json_t *post(const struct client *c, const json_t *volume, const char *rest,
+		    const json_t *body, const char *field)
+{
+	const char *name = client_string(volume, "name", "");
+	jsl_autofree char *path = client_volume_path(volume, rest);
+	struct watch watch = {c, volume, client_now_s()};
+	client_autoreply struct client_reply reply = {0};
+	json_t *result;
+
+	client_send(c,
+		    (struct client_request){.method = "POST",
+					    .path = path,
+					    .on_wait = look,
+					    .arg = &watch,
+					    .timeout_s = CLIENT_RUN_TIMEOUT_S},
+		    body, NULL, &reply);
+	client_volume_print_progress(NULL);
+	result = client_answer(c, &reply, name, field);
+	if (reply.status == 0 && reply.sent)
+		client_complain(
+			"before you try again, check the outcome: jsl-client volume %s",
+			name);
+	return result;
+}
+
+/* Returns the number (given), or NULL after a message. */
+static json_t *parse_worker(const char *text)
+{
+	size_t digits = strspn(text, "0123456789");
+
+	if (digits <= WORKER_DIGITS && text[digits] == '\0' &&
+	    strtoll(text, NULL, 10) > 0)
+		return json_integer(strtoll(text, NULL, 10));
+	client_complain(
+		"'%s' is not the ID of a worker, which is a number; jsl-client status "
+		"lists them",
+		text);
+	return NULL;
+}
+
+/* Returns false after a message. *@ret_worker is NULL without the option. */
+static bool read_worker_option(const struct client_line *line, json_t **ret_worker)
+{
+	const char *text = json_string_value(client_option(line, "worker"));
+
+	*ret_worker = text != NULL ? parse_worker(text) : NULL;
+	return text == NULL || *ret_worker != NULL;
+}
+
+/* ---- snapshots ---- */
+
+int client_snapshots(const struct client *c, const struct client_line *line)
+{
+	json_auto_t *worker = NULL, *volume = NULL, *list = NULL;
+
+	if (!read_worker_option(line, &worker))
+		return CLIENT_EXIT_USAGE;
+	volume = client_volume_get(c, line->words[1]);
+	list = volume != NULL ? client_snapshots_get(c, volume, worker) : NULL;
+	if (list == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	return client_snapshots_print(c, json_object_get(list, "snapshots"));
+}
+
+int client_snapshot(const struct client *c, const struct client_line *line)
+{
+	json_auto_t *volume = client_volume_get(c, line->words[1]), *result = NULL;
+	json_auto_t *body = json_pack("{s:b}", "if_changed",
+				      client_option(line, "if-changed") != NULL);
+	const char *id;
+
+	result = volume != NULL ? post(c, volume, "/snapshots", body, "changed") : NULL;
+	if (result == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	id = client_string(json_object_get(result, "snapshot"), "id", NULL);
+	if (c->json)
+		client_print_json(c, result);
+	else if (id != NULL)
+		client_print_inline(id, "\n");
+	return client_flush();
+}
+
+/* ---- moves ---- */
+
+/* Waits until the move of @volume (borrowed) has ended, and prints the outcome. */
+static int await_move(const struct client *c, const char *name, json_t *volume)
+{
+	json_auto_t *now = json_incref(volume);
+	char worker[CLIENT_ID_MAX];
+	const char *problem;
+
+	client_complain_at_interrupt("the move continues; see: jsl-client volume %s",
+				     name);
+	while (json_object_get(now, "move") != NULL) {
+		client_volume_print_progress(now);
+		(void)usleep(POLL_US);
+		json_decref(now);
+		now = client_volume_get(c, client_string(volume, "id", ""));
+	}
+	client_volume_print_progress(NULL);
+	if (now == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	problem = client_string(now, "move_problem", NULL);
+	if (problem != NULL) {
+		client_complain("%s: the volume stays where it was, because of %s", name,
+				problem);
+		return CLIENT_EXIT_CLUSTER;
+	}
+	if (c->json)
+		return client_volume_print(c, now);
+	client_complain("the volume %s is now on worker %s", name,
+			client_id_text(json_object_get(now, "worker"), worker));
+	return 0;
+}
+
+int client_volume_move(const struct client *c, const struct client_line *line)
+{
+	json_auto_t *body = json_pack("{s:o}", "worker", parse_worker(line->words[3]));
+	json_auto_t *volume = NULL, *moving = NULL;
+
+	if (body == NULL)
+		return CLIENT_EXIT_USAGE;
+	volume = client_volume_get(c, line->words[1]);
+	moving = volume != NULL ? post(c, volume, "/move", body, "id") : NULL;
+	return moving != NULL ? await_move(c, line->words[1], moving)
+			      : CLIENT_EXIT_CLUSTER;
+}
+
+/* ---- restores ---- */
+
+/* A worker that was cut off may have taken later snapshots of an abandoned directory. */
+static json_t *find_latest(const json_t *snapshots)
+{
+	for (size_t i = 0; i < json_array_size(snapshots); i++)
+		if (json_is_true(json_object_get(json_array_get(snapshots, i),
+						 "current_generation")))
+			return json_array_get(snapshots, i);
+	return json_array_get(snapshots, 0);
+}
+
+/* Returns an entry of @list (borrowed), or NULL after a message. restic shows longer IDs.
+ */
+static json_t *find_snapshot(const json_t *list, const char *name, const char *id)
+{
+	const json_t *snapshots = json_object_get(list, "snapshots");
+	json_t *found = strcmp(id, "latest") == 0 ? find_latest(snapshots) : NULL;
+	char worker[CLIENT_ID_MAX];
+
+	for (size_t i = 0; found == NULL && i < json_array_size(snapshots); i++) {
+		const char *listed =
+			client_string(json_array_get(snapshots, i), "id", "?");
+
+		if (strncasecmp(id, listed, strlen(listed)) == 0)
+			found = json_array_get(snapshots, i);
+	}
+	if (json_array_size(snapshots) == 0)
+		client_complain(
+			"%s: the repository of worker %s has no snapshot of this volume; "
+			"if another worker has them, name it with --worker",
+			name, client_id_text(json_object_get(list, "worker"), worker));
+	else if (found == NULL)
+		client_complain("%s: there is no snapshot %s; see: jsl-client volume %s "
+				"snapshots",
+				name, id, name);
+	return found;
+}
+
+static int consent(const struct client_line *line, const json_t *volume,
+		   const json_t *snapshot)
+{
+	jsl_autofree char *summary = client_snapshot_summary(snapshot);
+	char worker[CLIENT_ID_MAX];
+
+	client_complain("%s: the snapshot is %s", line->words[1], summary);
+	if (client_option(line, "accept-loss") != NULL)
+		client_complain(
+			"all later changes are lost. Turn off the old machine of worker "
+			"%s first, because a gateway that is cut off with it would "
+			"keep serving the old data",
+			client_id_text(json_object_get(volume, "worker"), worker));
+	return client_consent_to_loss(line, volume, "a restore replaces");
+}
+
+static int restore(const struct client *c, const struct client_line *line,
+		   const json_t *volume, const json_t *body)
+{
+	bool is_lost = json_object_get(body, "accept_loss") != NULL;
+	json_auto_t *result = post(c, volume, "/restore", body, is_lost ? "id" : "bytes");
+	jsl_autofree char *amount = client_volume_amount(
+		json_object_get(result, "bytes"), json_object_get(result, "files"));
+
+	if (result == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	if (is_lost)
+		return await_move(c, line->words[1], result);
+	if (c->json) {
+		client_print_json(c, result);
+		return client_flush();
+	}
+	client_complain(
+		"restored %s into %s; the earlier data becomes a snapshot of the kind "
+		"replaced",
+		amount, line->words[1]);
+	return 0;
+}
+
+int client_volume_restore(const struct client *c, const struct client_line *line)
+{
+	json_t *accepts_loss = client_option(line, "accept-loss"), *snapshot;
+	json_auto_t *worker = NULL, *volume = NULL, *list = NULL, *body = NULL;
+	int code;
+
+	if (!read_worker_option(line, &worker))
+		return CLIENT_EXIT_USAGE;
+	if (worker != NULL && accepts_loss == NULL)
+		return client_usage(
+			"--worker needs --accept-loss; to take a volume to another "
+			"worker, use the action move");
+	volume = client_volume_get(c, line->words[1]);
+	list = volume != NULL ? client_snapshots_get(c, volume, worker) : NULL;
+	snapshot =
+		list != NULL ? find_snapshot(list, line->words[1], line->words[3]) : NULL;
+	if (snapshot == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	code = consent(line, volume, snapshot);
+	if (code != 0)
+		return code;
+	body = json_pack("{s:O,s:O*,s:O*}", "snapshot", json_object_get(snapshot, "id"),
+			 "accept_loss", accepts_loss, "worker", worker);
+	return restore(c, line, volume, body);
+}

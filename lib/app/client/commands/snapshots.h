@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_COMMANDS_SNAPSHOTS_H
+#define JSL_CLIENT_COMMANDS_SNAPSHOTS_H
+
+/* The actions of jsl-client volume that use its repository. They return the exit code. */
+
+#include "app/client/base/client.h"
+#include "app/client/cli/options.h"
+
+int client_snapshot(const struct client *c, const struct client_line *line);
+int client_snapshots(const struct client *c, const struct client_line *line);
+int client_volume_restore(const struct client *c, const struct client_line *line);
+int client_volume_move(const struct client *c, const struct client_line *line);
+
+#endif

@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* A request to the worker of a volume; see worker.h. */
+
+#include "config.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include <jsl/err.h>
+
+#include "app/gateway/core/audit.h"
+#include "app/gateway/render/json.h"
+#include "app/gateway/volumes/worker.h"
+#include "app/http/call.h"
+#include "base/cleanup.h"
+#include "base/util.h"
+
+#define REPLY(code) FUNCTIONS__VOLUME_REPLY__CODE__##code
+
+static bool is_import(const struct jsl_volume_request *q)
+{
+	return q->message.kind == JSL_VOLUME_REQUEST(IMPORT);
+}
+
+static void end_request(struct jsl_exchange *x, void *context)
+{
+	const struct jsl_gateway_cluster *cluster = &x->gateway->cluster;
+	const struct jsl_volume_request *q = context;
+
+	if (q->request_id != 0)
+		cluster->cancel_request(cluster->arg, q->request_id);
+	if (q->is_uncertain)
+		jsl_audit_volume(x->gateway, q->name,
+				 is_import(q) ? "may have been imported"
+					      : "may have been restored",
+				 q->client);
+}
+
+static const struct jsl_context_type request_context = {
+	.size = sizeof(struct jsl_volume_request),
+	.cleanup = end_request,
+};
+
+struct jsl_volume_request *jsl_volume_request_of(const struct jsl_exchange *x)
+{
+	return jsl_exchange_context(x, &request_context);
+}
+
+struct jsl_volume_request *jsl_volume_request_new(struct jsl_exchange *x,
+						  struct jsl_reader *r,
+						  Functions__VolumeRequest__Kind kind,
+						  jsl_volume_reply_fn on_success)
+{
+	struct jsl_volume_request *q = jsl_exchange_require(x, r, &request_context);
+
+	if (q == NULL)
+		return NULL;
+	functions__volume_request__init(&q->message);
+	q->message.kind = kind;
+	q->on_success = on_success;
+	jsl_audit_client(x->gateway, x->req, q->client);
+	return q;
+}
+
+/* ---- errors ---- */
+
+static const struct error {
+	int status;
+	const char *code;
+} errors[] = {
+	[REPLY(NOT_FOUND)] = {404, "not_found"},
+	[REPLY(BUSY)] = {409, "volume_conflict"},
+	[REPLY(BAD_ARCHIVE)] = {400, "bad_request"},
+	[REPLY(TOO_LARGE)] = {413, "too_large"},
+	[REPLY(NO_SPACE)] = {507, "no_space"},
+	[REPLY(UNAVAILABLE)] = {503, "volume_unavailable"},
+	[REPLY(REPOSITORY)] = {502, "repository_failed"},
+};
+
+static void fail(struct jsl_exchange *x, Functions__VolumeReply__Code code,
+		 const char *detail)
+{
+	const struct error *e =
+		&errors[(size_t)code < JSL_COUNT(errors) ? code : REPLY(UNAVAILABLE)];
+
+	if (e->status == 503)
+		jsl_http_set(x->req, "Retry-After", "1");
+	jsl_exchange_problem(x, e->status, e->code, detail);
+}
+
+static const char *remedy_for(const struct jsl_volume_request *q)
+{
+	if (q->is_uncertain && is_import(q))
+		return ", so the volume has either its old data or all of the archive; "
+		       "try "
+		       "again when it is back";
+	if (q->is_uncertain)
+		return ", so the volume has either its old data or all of the snapshot; "
+		       "try "
+		       "again when it is back";
+	if (q->message.kind == JSL_VOLUME_REQUEST(RESTORE))
+		return "; try again when it is back, or let an administrator restore the "
+		       "snapshot with accept_loss (--accept-loss) if its disk is lost";
+	return "; try again when it is back";
+}
+
+static void fail_by_worker(struct jsl_exchange *x, const char *cause)
+{
+	const struct jsl_volume_request *q = jsl_volume_request_of(x);
+	char detail[JSL_HTTP_DETAIL_MAX];
+
+	snprintf(detail, sizeof(detail),
+		 "worker %" PRIu64 ", which has the %s %s, is unavailable (%s)%s",
+		 q->worker,
+		 q->message.kind == JSL_VOLUME_REQUEST(LIST) ? "snapshots of" : "volume",
+		 q->name, cause, remedy_for(q));
+	fail(x, REPLY(UNAVAILABLE), detail);
+}
+
+/* ---- the request ---- */
+
+/* Explains why the volume cannot do @kind, or returns NULL. */
+static const char *find_conflict(const Store__VolumeView *view,
+				 Functions__VolumeRequest__Kind kind)
+{
+	if (view->is_old_copy && kind == JSL_VOLUME_REQUEST(EXPORT))
+		return NULL;
+	if (view->is_old_copy)
+		return "this is an old copy of the volume, which can only be exported or "
+		       "deleted";
+	if (view->is_unclaimed)
+		return "the volume is unclaimed, so an administrator must adopt it first";
+	if (view->volume->state == STORE__VOLUME__STATE__CREATING)
+		return "the volume is still being created; try again when it is ready";
+	if (view->volume->state == STORE__VOLUME__STATE__DELETING)
+		return "the volume is being deleted";
+	if (view->volume->move != NULL && kind != JSL_VOLUME_REQUEST(LIST))
+		return "the volume is being moved; try again when it has arrived";
+	return NULL;
+}
+
+bool jsl_volume_request_aim(struct jsl_exchange *x, const Store__VolumeView *view)
+{
+	struct jsl_volume_request *q = jsl_volume_request_of(x);
+	const char *conflict = find_conflict(view, q->message.kind);
+	const Store__Volume *v = view->volume;
+
+	q->message.id = v->id;
+	q->message.generation = v->generation;
+	q->message.owner = v->owner;
+	q->message.has_is_old_copy = q->message.is_old_copy = view->is_old_copy;
+	q->worker = v->worker;
+	snprintf(q->name, sizeof(q->name), "%s", v->name);
+	if (conflict != NULL)
+		jsl_exchange_problem(x, 409, "volume_conflict", conflict);
+	return conflict == NULL;
+}
+
+static void on_reply(void *arg, const struct jsl_node_reply *reply)
+{
+	struct jsl_exchange *x = arg;
+	struct jsl_volume_request *q = jsl_volume_request_of(x);
+	jsl_autorelease Functions__VolumeReply *m = jsl_store_unpack(
+		&functions__volume_reply__descriptor, jsl_store_bytes(reply->data));
+
+	q->request_id = 0;
+	q->is_uncertain &= m == NULL && reply->sent;
+	if (reply->err != 0)
+		fail_by_worker(x, jsl_strerror(reply->err));
+	else if (m == NULL)
+		fail_by_worker(x, "its reply is invalid");
+	else if (m->code != REPLY(OK))
+		fail(x, m->code, m->message != NULL ? m->message : "");
+	else if (q->message.kind == JSL_VOLUME_REQUEST(EXPORT) && reply->stream == NULL)
+		fail_by_worker(x, "it has sent no archive");
+	else
+		q->on_success(x, q, m, reply->stream);
+}
+
+void jsl_volume_request_send(struct jsl_exchange *x)
+{
+	const struct jsl_gateway_cluster *cluster = &x->gateway->cluster;
+	struct jsl_volume_request *q = jsl_volume_request_of(x);
+	struct jsl_stream *archive = is_import(q) ? jsl_http_call_stream(x->req) : NULL;
+	jsl_autounref struct jsl_blob *request =
+		jsl_message_pack(JSL_MESSAGE_VOLUME, &q->message.base);
+	int r;
+
+	if (request == NULL) {
+		jsl_exchange_unavailable(x, "out of memory");
+		return;
+	}
+	r = cluster->request_stream(cluster->arg, q->worker, request, archive, 0,
+				    on_reply, x, &q->request_id);
+	if (r < 0)
+		fail_by_worker(x, jsl_strerror(r));
+	else
+		q->is_uncertain =
+			is_import(q) || q->message.kind == JSL_VOLUME_REQUEST(RESTORE);
+}
+
+void jsl_volume_respond_replaced(struct jsl_exchange *x,
+				 const struct jsl_volume_request *q,
+				 const Functions__VolumeReply *reply,
+				 struct jsl_stream *archive)
+{
+	char verb[JSL_SNAPSHOT_ID_MAX + 32];
+
+	(void)archive;
+	snprintf(verb, sizeof(verb), "restored from the snapshot %s", q->snapshot);
+	jsl_audit_volume(x->gateway, q->name, is_import(q) ? "imported" : verb,
+			 q->client);
+	jsl_exchange_respond(x, 200,
+			     json_pack("{s:o,s:o}", "bytes",
+				       jsl_json_integer(reply->bytes), "files",
+				       jsl_json_integer(reply->files)));
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_VOLUMES_WORKER_H
+#define JSL_GATEWAY_VOLUMES_WORKER_H
+
+/*
+ * A request to the worker of a volume (V4, V6). The leader checks the caller and names
+ * the worker. The request has no timeout, because the worker may copy for minutes. It
+ * ends when the client leaves or the worker fails.
+ */
+
+#include "app/functions/pack.h"
+#include "app/gateway/core/exchange.h"
+#include "app/gateway/parse/fields.h"
+#include "app/store/model/copies.h"
+
+#define JSL_VOLUME_REQUEST(kind) FUNCTIONS__VOLUME_REQUEST__KIND__##kind
+
+struct jsl_volume_request;
+
+/** Responds after a success. @archive (borrowed) is that of an export. */
+typedef void (*jsl_volume_reply_fn)(struct jsl_exchange *x,
+				    const struct jsl_volume_request *q,
+				    const Functions__VolumeReply *reply,
+				    struct jsl_stream *archive);
+
+struct jsl_volume_request {
+	Functions__VolumeRequest message;
+	char snapshot[JSL_SNAPSHOT_ID_MAX + 1]; /* memory for the message */
+	char name[JSL_FIELDS_NAME_MAX + 1]; /* of the volume; the path may have its id */
+	char client[JSL_GATEWAY__CLIENT_MAX];
+	uint64_t worker;
+
+	/* Private. */
+	jsl_volume_reply_fn on_success;
+	uint64_t request_id; /* 0: no reply is due */
+	bool is_uncertain;   /* the worker may replace the data without telling us */
+};
+
+/** Attaches a request to @x. Returns NULL with a refusal in @r. */
+struct jsl_volume_request *jsl_volume_request_new(struct jsl_exchange *x,
+						  struct jsl_reader *r,
+						  Functions__VolumeRequest__Kind kind,
+						  jsl_volume_reply_fn on_success);
+struct jsl_volume_request *jsl_volume_request_of(const struct jsl_exchange *x);
+
+/** Directs the request of @x to @view. Returns false after an error response. */
+bool jsl_volume_request_aim(struct jsl_exchange *x, const Store__VolumeView *view);
+void jsl_volume_request_send(struct jsl_exchange *x);
+
+/** The response to an import or a restore; it is a jsl_volume_reply_fn. */
+void jsl_volume_respond_replaced(struct jsl_exchange *x,
+				 const struct jsl_volume_request *q,
+				 const Functions__VolumeReply *reply,
+				 struct jsl_stream *archive);
+
+#endif

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * The two parts of a move on the workers (V7). The source takes a last snapshot, and the
+ * target restores it. Their outcomes are not stored, because each part can be repeated.
+ */
+
+#include "config.h"
+
+#include <stdio.h>
+
+#include "app/peer/volumes/volumes_int.h"
+
+Store__Volume *volume__record_of_arrival(const Store__Volume *record, uint64_t disk)
+{
+	const Store__VolumeMove *move = record->move;
+	Store__Volume own = *record;
+
+	if (move == NULL || move->snapshot == NULL || move->target->disk != disk)
+		return NULL;
+	own.disk = disk;
+	own.generation = move->target->generation;
+	own.has_former_generation = false;
+	return jsl_store_copy(&own.base);
+}
+
+/* The snapshot must be the source's last state, also if the source restarts. */
+static enum volume_job_kind job_for(const struct peer_volume *v,
+				    const Store__Volume *record)
+{
+	if (record == NULL || !v->exists || v->move.has_ended)
+		return VOLUME_NO_JOB;
+	if (volume_is_arriving(v))
+		return record->move->snapshot != NULL ? VOLUME_JOB_ARRIVE : VOLUME_NO_JOB;
+	if (record->move->snapshot != NULL || v->arbiter.holder != NULL ||
+	    v->writer.saved_generation != record->generation)
+		return VOLUME_NO_JOB;
+	return VOLUME_JOB_DEPART;
+}
+
+void volume__review_move(struct peer_volume *v, const Store__Volume *record)
+{
+	enum volume_job_kind wanted;
+
+	if (record != NULL && !v->move.has_ended && v->damage != 0)
+		volume__end_move(v, "the files of the volume are damaged");
+	else if (record != NULL && !v->move.has_ended && v->writer.err != 0)
+		volume__end_move(
+			v, "it cannot write the state of the volume; check its disk");
+	wanted = job_for(v, record);
+	if (v->job.kind != VOLUME_NO_JOB && v->job.kind != wanted &&
+	    (record != NULL || v->job.kind >= VOLUME_JOB_DEPART))
+		volume__cancel_job(v);
+	if (v->job.kind != VOLUME_NO_JOB || wanted == VOLUME_NO_JOB)
+		return;
+	v->job.kind = wanted;
+	if (wanted == VOLUME_JOB_ARRIVE)
+		snprintf(v->job.snapshot, sizeof(v->job.snapshot), "%s",
+			 record->move->snapshot);
+}
+
+void volume__end_move(struct peer_volume *v, const char *problem)
+{
+	struct volume_move *m = &v->move;
+
+	m->has_ended = true;
+	if (problem != NULL)
+		snprintf(m->problem, sizeof(m->problem), "%.*s",
+			 (int)sizeof(m->problem) - 1, problem);
+	else if (!volume_is_arriving(v))
+		snprintf(m->snapshot, sizeof(m->snapshot), "%s", v->task.snapshot);
+}

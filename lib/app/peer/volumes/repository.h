@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_PEER_VOLUMES_REPOSITORY_H
+#define JSL_PEER_VOLUMES_REPOSITORY_H
+
+/* Where a worker keeps the snapshots of its volumes (V6), by its configuration. */
+
+#include <limits.h>
+
+#include <jsl/volume.h>
+
+#include "app/daemon/conf.h"
+
+struct volume_repositories {
+	const struct jsl_conf *conf;
+	char *base;	     /* each repository has a name below it */
+	char *password_file; /* only the tasks read it */
+	char *restic;	     /* NULL: it is not installed */
+	uint64_t hash;	     /* of a configured base, or 0 */
+	char host[32];
+};
+
+/**
+ * @dir and @disk are the directory of the volumes and its id. @conf is borrowed. Returns
+ * 0 or -ENOMEM, and needs volume_repositories_deinit() in either case.
+ */
+int volume_repositories_init(struct volume_repositories *r, const struct jsl_conf *conf,
+			     const char *dir, uint64_t disk);
+void volume_repositories_deinit(struct volume_repositories *r);
+
+/** Look for restic again, because it may be installed or removed at any time. */
+void volume_repositories_find_restic(struct volume_repositories *r);
+
+static inline bool volume_repositories_are_usable(const struct volume_repositories *r)
+{
+	return r->conf->volumes.snapshots && r->restic != NULL;
+}
+
+/**
+ * Starts a task in the repository @name, as jsl_volume_task_new() does. A backup creates
+ * the directory of a repository that is a path.
+ */
+int volume_repositories_start(const struct volume_repositories *r, const char *name,
+			      struct jsl_runner *runner, struct jsl_volume_task_opts opts,
+			      struct jsl_volume_task **ret_task);
+
+/** The cause of an error of that function (static). */
+const char *volume_repositories_strerror(int err);
+
+#endif

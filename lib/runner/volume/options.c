@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The options of a task; see options.h. */
+
+#include "config.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+
+#include "base/sized.h"
+#include "runner/volume/helper/volume_proto.h"
+#include "runner/volume/options.h"
+
+enum { SHORT_ID_LEN = 8 };
+
+static bool fits(const char *text, size_t size)
+{
+	return text != NULL && text[0] != '\0' && strlen(text) < size;
+}
+
+static bool is_absolute(const char *path)
+{
+	return fits(path, PATH_MAX) && path[0] == '/';
+}
+
+static bool is_snapshot_id(const char *id)
+{
+	return fits(id, JSL_VOLUME_ID_BYTES) && strlen(id) >= SHORT_ID_LEN &&
+	       id[strspn(id, JSL_RUNNER__HEX_DIGITS)] == '\0';
+}
+
+static bool is_valid_repository(const struct jsl_volume_repository *r)
+{
+	return is_absolute(r->restic) && fits(r->location, PATH_MAX) &&
+	       r->password_file != NULL && fits(r->host, HOST_NAME_MAX + 1) &&
+	       (r->credentials_dir == NULL || is_absolute(r->credentials_dir));
+}
+
+static bool suits_kind(const struct jsl_volume_task_opts *o)
+{
+	switch (o->kind) {
+	case JSL_VOLUME_MEASURE:
+	case JSL_VOLUME_EXPORT:
+	case JSL_VOLUME_CLEAR: return is_absolute(o->dir);
+	case JSL_VOLUME_MIRROR:
+		return is_absolute(o->dir) && is_absolute(o->mirror) &&
+		       is_absolute(o->index) && o->on_step != NULL;
+	case JSL_VOLUME_IMPORT: return is_absolute(o->dir) && o->archive != NULL;
+	case JSL_VOLUME_BACKUP: return o->dir == NULL || is_absolute(o->dir);
+	case JSL_VOLUME_RESTORE:
+		return is_absolute(o->dir) && is_snapshot_id(o->snapshot);
+	case JSL_VOLUME_LIST: return o->dir == NULL && o->on_snapshot != NULL;
+	case JSL_VOLUME_EXPIRE:
+		return o->dir == NULL &&
+		       (o->tags == NULL || (o->keep_last | o->keep_hourly |
+					    o->keep_daily | o->keep_weekly) != 0);
+	case JSL_VOLUME_VERIFY: return o->dir == NULL && o->read_percent <= 100;
+	default: return false;
+	}
+}
+
+static bool is_valid(const struct jsl_volume_task_opts *o)
+{
+	if (o->lock_fd != -1 && (o->lock_fd < 0 || o->lock_fd > INT_MAX ||
+				 fcntl((int)o->lock_fd, F_GETFD) < 0))
+		return false;
+	return suits_kind(o) && o->compression <= JSL_VOLUME_ZSTD && o->on_end != NULL &&
+	       (o->tags == NULL || fits(o->tags, JSL_VOLUME_TAGS_BYTES)) &&
+	       (o->snapshot == NULL || is_snapshot_id(o->snapshot));
+}
+
+int jsl_runner__volume_options(struct jsl_volume_task_opts *ret_opts,
+			       struct jsl_volume_repository *ret_repository,
+			       const struct jsl_volume_task_opts *given)
+{
+	int err = jsl_opts__in(ret_opts, sizeof(*ret_opts), given,
+			       JSL_SIZE_UP_TO(struct jsl_volume_task_opts, on_end));
+
+	if (err != 0)
+		return err;
+	if (!is_valid(ret_opts))
+		return -EINVAL;
+	if (ret_opts->kind < JSL_VOLUME_BACKUP) {
+		ret_opts->repository = NULL;
+		return 0;
+	}
+	if (ret_opts->repository == NULL)
+		return -EINVAL;
+	err = jsl_opts__in(ret_repository, sizeof(*ret_repository), ret_opts->repository,
+			   JSL_SIZE_UP_TO(struct jsl_volume_repository, timeout_ms));
+	if (err != 0)
+		return err;
+	ret_opts->repository = ret_repository;
+	return is_valid_repository(ret_repository) ? 0 : -EINVAL;
+}
