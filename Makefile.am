@@ -25,7 +25,7 @@ EXTRA_DIST = README COPYING NEWS .clang-format .prettierrc.json bootstrap check.
 	deploy/kubernetes/ingress/kustomization.yaml deploy/kubernetes/ingress/ingress.yaml \
 	deploy/kubernetes/ingress/gateway.conf deploy/kubernetes/httproute/gateway.conf \
 	deploy/kubernetes/httproute/kustomization.yaml deploy/kubernetes/httproute/httproute.yaml \
-	deploy/nginx.conf deploy/prometheus-rules.yml
+	deploy/kubernetes/volumes/kustomization.yaml deploy/nginx.conf deploy/prometheus-rules.yml
 
 # make dist gives the same bytes each time: files in one order, of one owner and
 # mode, and of the time of the commit, or of the tarball that they came from (which may

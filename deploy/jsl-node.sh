@@ -146,8 +146,9 @@ write_config() {
 		echo "peer $n { address = \"$prefix-$((n - 1)).$domain:$port\" }"
 	done
 	include "$rest"
-	# The pod of a worker loses its disk, unless the operator has configured one.
-	if [ "$role" = worker ] && ! include "$rest" | grep -qE '^([^#]*[[:space:]}])?volumes\b'; then
+	# The pod of a worker loses its disk, unless the operator has mounted or configured one.
+	if [ "$role" = worker ] && ! mountpoint -q "$data/volumes" &&
+		! include "$rest" | grep -qE '^([^#]*[[:space:]}])?volumes\b'; then
 		echo "volumes { enabled = no }"
 	fi
 }

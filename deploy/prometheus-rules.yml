@@ -134,12 +134,19 @@ groups:
           summary: "The function {{ $labels.function }} is evicted repeatedly."
           description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
       - alert: JslVolumeNeedsAttention
-        expr: max by (code, function) (jsl_function_problems{code=~"volume_full|volume_unavailable"}) > 0
+        expr: max by (code, function) (jsl_function_problems{code=~"volume_full|volume_unavailable|snapshot_failing"}) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "The volume of {{ $labels.function }} needs attention: {{ $labels.code }}."
           description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
+      - alert: JslSnapshotOverdue
+        expr: max by (function) (jsl_function_problems{code="snapshot_overdue"} or jsl_volume_snapshot_overdue) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The volume of {{ $labels.function }} has changes that no snapshot has."
+          description: "jsl-client volume {{ $labels.function }} prints the last snapshot and the cause."
       - alert: JslScheduleFails
         expr: max by (code, function) (jsl_function_problems{code=~"schedule_failing|schedule_refused"}) > 0
         for: 2m

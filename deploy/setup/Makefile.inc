@@ -1,5 +1,5 @@
 # jsl-setup and the daily backup, which both need systemd.
-setup_data = %D%/caddy.sh %D%/conf.awk %D%/settings.sh deploy/Caddyfile
+setup_data = %D%/caddy.sh %D%/conf.awk %D%/repositories.sh %D%/settings.sh deploy/Caddyfile
 setupdir = $(pkgdatadir)/setup
 EXTRA_DIST += %D%/backup.sh %D%/jsl-setup.sh $(setup_data)
 CLEANFILES += %D%/jsl-setup

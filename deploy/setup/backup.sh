@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# backup.sh SYSCONFDIR: the program of jsl-backup.service; see jsl-setup(8). It saves the store and
-# the configuration in a new directory. Old backups are deleted only after a complete new backup.
+# backup.sh SYSCONFDIR: the program of jsl-backup.service; see jsl-setup(8). It saves the store, the
+# configuration and the local snapshots of volumes in a new directory. Old backups are deleted only
+# after a complete new backup.
 set -eu
 umask 077
 
@@ -10,11 +11,14 @@ etc=$1
 conf=$etc/jsl/jsl.conf
 # shellcheck source=settings.sh
 . "$helpers/settings.sh"
+# shellcheck source=repositories.sh
+. "$helpers/repositories.sh"
 
 directory=${JSL_BACKUP_DIR:-/var/backups/jsl}
 keep=${JSL_BACKUP_KEEP:-7}
 gateway=$(section_of gateway 100)
 token_file=$(setting "$gateway" token-file)
+volumes=$(setting volumes dir)
 
 case $keep in
 0* | *[!0-9]*)
@@ -34,7 +38,10 @@ cd "$directory"
 rm -rf jsl-unfinished
 mkdir jsl-unfinished
 cp -a "$etc/jsl/." jsl-unfinished/etc
+stale=$(take_snapshots)
 jsl-client backup "$PWD/jsl-unfinished/jsl.backup"
+copy_repositories "${volumes:-/var/lib/jsl/volumes}/snapshots" "$PWD/jsl-unfinished/snapshots" \
+	"$PWD/latest/snapshots"
 
 name=jsl-$(date -u +%Y%m%dT%H%M%S.%3NZ)
 mv -T jsl-unfinished "$name"
@@ -43,4 +50,9 @@ sync -f .
 # The new backup is kept even if the clock has been set back.
 printf '%s\n' jsl-????????T??????.???Z | grep -vxF "$name" | sort -r | tail -n "+$keep" |
 	xargs -r rm -r
+remove_older_copies "$name"
 echo "The backup is in $PWD/$name."
+if [ -n "$stale" ]; then
+	echo "These volumes have no current snapshot:$stale" >&2
+	exit 1
+fi

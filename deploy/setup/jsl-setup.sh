@@ -36,6 +36,11 @@ with a generated admin token, and enables a daily backup.
   --functions-key FILE     the private key of that certificate
   --internal-ca            use Caddy's own certificate authority, for a machine
                            that the internet cannot reach
+  --repository LOCATION    keep the snapshots of volumes in this remote
+                           repository, such as s3:https://HOST/BUCKET
+  --repository-env FILE    its credentials, as lines VAR=VALUE for restic
+  --repository-password FILE
+                           its password (default: a generated one)
   --version, --help        print the version or this help
 
 Example: sudo jsl-setup jsl.example.org
@@ -67,12 +72,24 @@ host_name() {
 
 # file_name PATH: prints an absolute path. Links stay, because a renewal may change their targets.
 file_name() {
-	[ -f "$1" ] || wrong_usage "'$1' is not a file: give the path of a PEM file"
+	[ -f "$1" ] || wrong_usage "'$1' is not a file: give the path of ${2:-a PEM file}"
 	realpath -s -- "$1"
+}
+
+# location TEXT: prints a remote location of restic. The error does not repeat it, because it may
+# contain a password.
+location() {
+	case $1 in
+	*[\"\\\$]* | *[![:print:]]*) ;;
+	[a-z]*:?*) printf '%s\n' "$1" && return ;;
+	esac
+	wrong_usage "--repository needs a remote location such as s3:https://HOST/BUCKET or" \
+		"sftp:USER@HOST:/DIR, without quotes, backslashes or dollar signs"
 }
 
 parse_arguments() {
 	domain='' functions_domain='' functions_cert='' functions_key='' internal_ca=''
+	repository='' repository_env='' repository_password=''
 	while [ $# -gt 0 ]; do
 		case $1 in
 		-h | --help) usage && exit ;;
@@ -92,6 +109,21 @@ parse_arguments() {
 		--functions-key)
 			shift
 			functions_key=$(file_name "${1:-}")
+			;;
+		--repository=*) repository=$(location "${1#*=}") ;;
+		--repository)
+			shift
+			repository=$(location "${1:-}")
+			;;
+		--repository-env=*) repository_env=$(file_name "${1#*=}" 'the credentials') ;;
+		--repository-env)
+			shift
+			repository_env=$(file_name "${1:-}" 'the credentials')
+			;;
+		--repository-password=*) repository_password=$(file_name "${1#*=}" 'the password') ;;
+		--repository-password)
+			shift
+			repository_password=$(file_name "${1:-}" 'the password')
 			;;
 		-*) wrong_usage "unknown option '$1': see jsl-setup --help" ;;
 		*)
@@ -194,6 +226,50 @@ draft_conf() {
 	set_setting "$gateway" functions-domain "\"$functions_domain\""
 }
 
+# draft_credential KEY DEFAULT_PATH [GIVEN_FILE]: the draft of jsl.conf names the installed file.
+draft_credential() {
+	path=$(setting volumes "$1")
+	set_setting volumes "$1" "\"${path:=$2}\""
+	install -o jsl -m 600 "${3:-$path}" "$drafts/$1"
+}
+
+# A generated password is kept even after a refusal, because the check may have used it.
+draft_repository() {
+	[ -n "$repository$repository_env$repository_password" ] || return 0
+	[ -z "$repository" ] || set_setting volumes repository "\"$repository\""
+	[ -n "$(setting volumes repository)" ] || wrong_usage "give --repository too"
+	[ -n "$repository_password$(setting volumes password-file)" ] ||
+		create_credential "$etc/jsl/snapshot-password"
+	draft_credential password-file "$etc/jsl/snapshot-password" "$repository_password"
+	[ -z "$repository_env$(setting volumes environment-file)" ] ||
+		draft_credential environment-file "$etc/jsl/snapshot-env" "$repository_env"
+	check_repository
+}
+
+# The peer tries the drafts of the credentials, as its own user and in its own sandbox.
+check_repository() (
+	echo "Checking the repository..."
+	cp "$conf" "$drafts/check.conf"
+	conf=$drafts/check.conf
+	for key in password-file environment-file; do
+		[ ! -f "$drafts/$key" ] || set_setting volumes $key "\"$drafts/$key\""
+	done
+	chown jsl "$conf"
+	chmod 600 "$conf" "$drafts/jsl.conf"
+	chmod 711 "$drafts"
+	findings=$(cd / && runuser -u jsl -- jsl-peer --check --config "$conf" --data-dir /var/lib/jsl 2>&1) ||
+		true
+	chmod 700 "$drafts"
+	cause=$(printf '%s\n' "$findings" | sed -n 's/^absent  *snapshots  *//p')
+	case $findings in
+	*'accepts and deletes snapshots'*) ;;
+	*'password does not open'*)
+		fail "the repository already has another password: give it with --repository-password"
+		;;
+	*) fail "the repository cannot be used: ${cause:-$(printf '%s\n' "$findings" | tail -n 1)}" ;;
+	esac
+)
+
 # ---- the changes
 
 # install_draft FILE: replaces the file atomically, and keeps a numbered copy of the old contents.
@@ -218,6 +294,16 @@ create_credential() {
 	echo "Generated $1."
 }
 
+install_repository_credentials() {
+	for key in password-file environment-file; do
+		path=$(setting volumes $key)
+		if [ -f "$drafts/$key" ] && ! cmp -s "$drafts/$key" "$path"; then
+			install --backup=numbered -o jsl -m 600 "$drafts/$key" "$path"
+			echo "Wrote $path."
+		fi
+	done
+}
+
 # responds STATUS CURL_ARGUMENT...
 responds() {
 	status=$1
@@ -236,6 +322,7 @@ wait_until() {
 start_nodes() {
 	create_credential "$(setting cluster secret-file)"
 	create_credential "$token_file"
+	install_repository_credentials
 	install_draft "$etc/jsl/jsl.conf"
 	echo "Restarting jsl..."
 	systemctl stop jsl-gateway
@@ -309,6 +396,11 @@ Log in, and then deploy from a project or an empty directory:
     jsl-client init --access public
     jsl-client deploy
 END
+	[ -z "$(setting volumes repository)" ] || cat <<END
+
+Copy $(setting volumes password-file) to a safe place on another machine now.
+Without this password, nobody can read the snapshots of your volumes.
+END
 	[ "${functions_domain##*.}" = localhost ] || getent hosts "hello.$functions_domain" >/dev/null ||
 		complain "warning: the host names of functions do not resolve:" \
 			"create a DNS record for *.$functions_domain"
@@ -331,6 +423,7 @@ draft_conf
 draft_sites
 draft_caddyfile
 check_caddyfile
+draft_repository
 start_nodes
 start_caddy
 wait_for_certificate

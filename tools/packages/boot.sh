@@ -45,3 +45,20 @@ run_stage() {
 		exit 1
 	}
 }
+
+# prepare_for_pages TREE DEBS: copies the tree to $tree, with the packages, the manual and its tests.
+# apt downloads the dependencies, because the booted tree has only a loopback interface.
+prepare_for_pages() {
+	cp -a "$1" "$tree"
+	mkdir -p "$tree/srv/debs" "$tree/root/jsl"
+	cp "$2"/*.deb "$tree/srv/debs"
+	cp "$here"/*page.sh "$here"/../../doc/operations/*.md "$tree/root/jsl"
+	echo 'APT::Get::Assume-Yes "true"; quiet "2";' >"$tree/etc/apt/apt.conf.d/unattended"
+	enter net bash -ec 'apt-get update
+		apt-get --no-install-recommends install dbus iproute2 sudo
+		apt-get --download-only install caddy /srv/debs/{jsl-*,libjsl0,libjsl-runner}_*.deb' \
+		>"$tmp/log" 2>&1 || {
+		tail "$tmp/log"
+		exit 1
+	}
+}

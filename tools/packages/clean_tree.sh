@@ -11,6 +11,7 @@
 #  - So does a cluster of three machines under load (rolling.sh).
 #  - An upgrade that fails on a full disk can be completed.
 #  - The commands of doc/operations/production.md work (production.sh).
+#  - New machines restore the volume of a lost one (disaster.sh).
 #  - Restarts and upgrades of that machine fail no short request (restarts.sh).
 #
 # After a purge nothing is left of the packages. The script needs root and the network. --tree keeps
@@ -151,6 +152,8 @@ say "A rolling upgrade of three machines"
 "$here/rolling.sh" "$tree"
 say "One production machine"
 "$here/production.sh" "$tree" "$tree/root/jsl/debs"
+say "The loss of that machine"
+"$here/disaster.sh" "$tree" "$tree/root/jsl/debs"
 say "Restarts of one machine under load"
 "$here/restarts.sh" "$tree" "$tree/root/jsl/debs"
 say "The packages pass on $suite"

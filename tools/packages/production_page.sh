@@ -11,35 +11,12 @@ conf=/etc/jsl/jsl.conf
 caddyfile=/etc/caddy/Caddyfile
 project=/home/ada/hello
 
-# blocks LANGUAGE HEADING [PAGE]: prints the code blocks of a section, and fails if there are none.
-blocks() {
-	sed -n "/^#\+ $2\$/,/^#/p" "$here/${3:-production.md}" |
-		sed -n "/^ *\`\`\`$1\$/,/\`\`\`\$/p" | sed "s/jsl\.example\.org/$domain/g" | grep -v '```'
-}
+# shellcheck source=page.sh
+. $here/page.sh
 
-# as_user DIRECTORY: runs the commands on standard input.
-as_user() { runuser -l ada -c "cd $1; export DB_PASSWORD=sesame; set -exo pipefail; $(cat)"; }
-
-get() { curl -sS -m 60 --connect-to ::127.0.0.1: "$@"; }
 status_of() { get -o /dev/null -w '%{http_code}' "$@"; }
 call() { get -f --retry 30 --retry-delay 1 --retry-connrefused "https://hello.fn.$domain/"; }
 application_works() { [ "$(call)" = "rows sesame true" ]; }
-checksums() { find /etc/jsl /etc/caddy -type f -exec md5sum {} + | sort; }
-
-# fails_with TEXT COMMAND...
-fails_with() {
-	if "${@:2}" >/tmp/output 2>&1 || ! grep -F -- "$1" /tmp/output; then
-		cat /tmp/output
-		return 1
-	fi
-}
-
-# refuses TEXT ARGUMENT...: jsl-setup fails, and changes no file.
-refuses() {
-	before=$(checksums)
-	fails_with "$1" jsl-setup "${@:2}"
-	[ "$(checksums)" = "$before" ]
-}
 
 start_database() { systemd-run -q caddy respond --listen 127.0.0.1:5432 rows; }
 
@@ -47,11 +24,7 @@ five_commands_publish_a_function() {
 	blocks sh 'Install and log in' >/tmp/install
 	blocks sh 'Deploy a public function' >/tmp/deploy
 	[ "$(cat /tmp/install /tmp/deploy | wc -l)" -le 5 ]
-	head -n -1 /tmp/install | as_user /srv/debs
-	# The system would already trust a public certificate authority.
-	cp /etc/jsl/caddy-root.crt /usr/local/share/ca-certificates
-	update-ca-certificates >/dev/null
-	tail -n 1 /tmp/install | as_user /srv/debs
+	install_and_log_in
 	as_user $project </tmp/deploy 2>&1 | tee /tmp/output
 	grep -qF "https://hello.fn.$domain/" /tmp/output
 	call
@@ -216,17 +189,8 @@ another_machine_takes_over() {
 	application_works
 }
 
-run() {
-	for rule; do
-		echo "-- $rule"
-		$rule
-	done
-}
-
 first_boot() {
-	echo "127.0.0.1 $HOSTNAME" >>/etc/hosts
-	useradd -m -s /bin/bash ada
-	echo 'ada ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ada
+	add_user
 	install -d -o ada $project
 	run five_commands_publish_a_function administration_needs_the_token \
 		application_gets_database_and_memory function_survives_restart caddy_survives_a_crash

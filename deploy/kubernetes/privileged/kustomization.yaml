@@ -4,7 +4,7 @@
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:
-  - target: {kind: Deployment, name: jsl-worker}
+  - target: {kind: Deployment|StatefulSet, name: jsl-worker}
     patch: |
       - op: remove
         path: /spec/template/spec/hostUsers

@@ -1,0 +1,124 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-2-Clause
+# disaster_page.sh STAGE: the part of disaster.sh that runs in a booted tree.
+set -Eeuo pipefail
+trap 'echo "FAILED: ${FUNCNAME[*]}, line $LINENO: $BASH_COMMAND"' ERR
+
+here=/root/jsl
+domain=jsl.localhost
+elsewhere=/srv/elsewhere
+keycloak=https://login.fn.$domain
+s3=http://127.0.0.1:8333
+# shellcheck source=page.sh
+. $here/page.sh
+
+# token USER: logs in. Each password is the name with a suffix.
+token() {
+	get -f --retry 5 --retry-all-errors -m 200 "$keycloak/realms/master/protocol/openid-connect/token" \
+		-d "grant_type=password&client_id=admin-cli&username=$1&password=$1-sesame" |
+		jq -er .access_token
+}
+
+add_keycloak_user() {
+	jq -n --arg name "$1" '{username: $name, enabled: true,
+		credentials: [{type: "password", value: "\($name)-sesame"}]}' |
+		get -f --json @- -H "Authorization: Bearer $(token admin)" "$keycloak/admin/realms/master/users"
+}
+
+# read_with_restic USER REPOSITORY PASSWORD_FILE: the user is in the database of the last snapshot.
+read_with_restic() {
+	restic --no-cache --no-lock -r "$2" -p "$3" restore latest --target /tmp/plain
+	grep -rqa "$1" /tmp/plain/h2
+}
+
+deploy_keycloak() {
+	chown -R ada /srv/keycloak
+	{
+		echo 'export KC_BOOTSTRAP_ADMIN_USERNAME=admin KC_BOOTSTRAP_ADMIN_PASSWORD=admin-sesame'
+		sed -n '/--db=dev-file/,/^$/p' $here/products.md
+		echo 'jsl-client update login --access public'
+	} | as_user /srv
+}
+
+# back_up NAME: takes the daily backup, and copies it to another machine.
+back_up() {
+	blocks sh 'Daily backups' | as_user /srv
+	cp -a /var/backups/jsl "$elsewhere/$1"
+}
+
+start_s3() {
+	echo '{"identities": [{"name": "jsl", "actions": ["Admin", "Read", "Write", "List"],
+		"credentials": [{"accessKey": "jsl-key", "secretKey": "jsl-secret"}]}]}' >/tmp/s3.json
+	printf 'AWS_ACCESS_KEY_ID=jsl-key\nAWS_SECRET_ACCESS_KEY=jsl-secret\n' >/home/ada/s3.env
+	mkdir -p $elsewhere/s3
+	weed server -dir $elsewhere/s3 -ip 127.0.0.1 -filer.port 8334 -volume.port 8335 \
+		-master.telemetry=false -master.volumeSizeLimitMB 64 -volume.max 100 \
+		-s3 -s3.config /tmp/s3.json >/tmp/weed.log 2>&1 &
+	curl -s --retry 60 --retry-delay 1 --retry-connrefused -o /dev/null $s3 ||
+		{ tail /tmp/weed.log; false; }
+}
+
+the_daily_backup_has_one_current_copy() {
+	add_keycloak_user early-bird
+	systemctl start jsl-backup
+	add_keycloak_user local-user
+	back_up local
+	[ "$(find /var/backups/jsl -name config | wc -l)" = 1 ]
+}
+
+setup_checks_the_repository() {
+	start_s3
+	sed 's/jsl-secret/wrong-secret/' /home/ada/s3.env >/tmp/wrong.env
+	before=$(md5sum /etc/jsl/jsl.conf)
+	fails_with 'the repository cannot be used' \
+		jsl-setup $domain --repository s3:$s3/jsl-snapshots --repository-env /tmp/wrong.env
+	[ "$(md5sum /etc/jsl/jsl.conf)" = "$before" ]
+	refuses 'needs a remote location' $domain --repository /srv
+	blocks sh 'Keep snapshots on another machine' | sed "s|https://s3.example.org|$s3|" |
+		as_user /home/ada | grep 'snapshot-password to a safe place'
+	echo another >/tmp/password
+	refuses 'already has another password' $domain --repository-password /tmp/password
+}
+
+# The last user is newer than the daily backup, so only the remote repository has it.
+the_remote_repository_gets_later_changes() {
+	token admin >/dev/null
+	back_up remote
+	add_keycloak_user remote-user
+	echo 'jsl-client volume login snapshot --if-changed; jsl-client volumes' | as_user /srv | grep external
+}
+
+# restore_from NAME
+restore_from() {
+	add_user
+	install_and_log_in
+	[ "$1" = local ] || start_s3
+	cp -a "$elsewhere/$1" /var/backups/jsl
+	blocks sh 'Restore the latest backup' | as_user /srv
+	blocks sh 'Restore the volumes' | as_user /srv
+	token "$1-user" >/dev/null
+	token early-bird >/dev/null
+	id=$(echo 'jsl-client volume login --json' | as_user /srv | jq -r .id)
+}
+
+first_machine() {
+	add_user
+	run install_and_log_in deploy_keycloak the_daily_backup_has_one_current_copy
+	! command -v weed >/dev/null ||
+		run setup_checks_the_repository the_remote_repository_gets_later_changes
+}
+
+machine_with_the_daily_backup() {
+	restore_from local
+	copy=$elsewhere/local/latest/snapshots
+	read_with_restic local-user "$copy/$id" $copy/password
+}
+
+machine_with_the_remote_repository() {
+	restore_from remote
+	AWS_ACCESS_KEY_ID=jsl-key AWS_SECRET_ACCESS_KEY=jsl-secret \
+		read_with_restic remote-user "s3:$s3/jsl-snapshots/$id" /etc/jsl/snapshot-password
+}
+
+"$1"
+echo "$1: ok"
