@@ -57,7 +57,11 @@ public class Archivist {
 		case "/append" -> append(amount);
 		case "/change" -> change(amount);
 		case "/keep-changing" -> new Thread(() -> keepChanging(amount)).start();
-		case "/create" -> create(amount);
+		case "/create" -> create(amount, FILE_BYTES);
+		case "/create-small" -> create(amount, PAGE);
+		case "/touch" -> touch(amount);
+		case "/fill-database" -> fillDatabase(amount);
+		case "/keep-updating" -> new Thread(() -> keepUpdating(amount)).start();
 		default -> { }
 		}
 		x.sendResponseHeaders(200, result.isEmpty() ? -1 : result.length());
@@ -123,12 +127,42 @@ public class Archivist {
 		}
 	}
 
-	private static void create(int count) throws IOException {
-		for (int end = files + count; files < end; files++) {
-			Path directory = DATA.resolve(Integer.toString(files / FILES_PER_DIRECTORY));
-
-			Files.createDirectories(directory);
-			Files.write(directory.resolve("file-" + files), randomBytes(FILE_BYTES));
+	private static void fillDatabase(int megabytes) throws IOException {
+		try (var statement = database.createStatement()) {
+			statement.execute("with n(i) as (select 1 union all select i + 1 from n where i < "
+				+ megabytes * MB / PAGE + ") insert into notes select randomblob(4000) from n");
+		} catch (SQLException e) {
+			throw new IOException(e);
 		}
+	}
+
+	/** Commits a change of a random row after each pause. Frequent checkpoints change the file. */
+	private static void keepUpdating(int pauseMs) {
+		try (var update = database.prepareStatement("update notes set text = randomblob(4000)"
+				+ " where rowid = (select abs(random()) % max(rowid) + 1 from notes)")) {
+			database.createStatement().execute("pragma wal_autocheckpoint = 10");
+			while (true) {
+				update.executeUpdate();
+				Thread.sleep(pauseMs);
+			}
+		} catch (SQLException | InterruptedException e) {
+			e.printStackTrace();
+		}
+	}
+
+	private static Path file(int number) {
+		return DATA.resolve(number / FILES_PER_DIRECTORY + "/file-" + number);
+	}
+
+	private static void create(int count, int bytes) throws IOException {
+		for (int end = files + count; files < end; files++) {
+			Files.createDirectories(file(files).getParent());
+			Files.write(file(files), randomBytes(bytes));
+		}
+	}
+
+	private static void touch(int count) throws IOException {
+		for (int i = 0; i < count; i++)
+			Files.write(file(new SplittableRandom().nextInt(files)), randomBytes(PAGE));
 	}
 }

@@ -15,6 +15,12 @@ peer and a gateway. The systems take turns, and a figure is the median of the ro
     wake     a call of a sleeping instance with a volume, and without one
     memory   the peak memory of the peer, the gateway and jsl-volume while they copy --files files
              of 100 kB: in the first release, in the next one, and in an export. This is one run
+    database the longest call during a snapshot of a busy SQLite file of --mb, and cp of that file.
+             Run it again with $TMPDIR on XFS or btrfs for the figure with reflinks
+    files    likewise for half of --files, of which ten have changed, and cp -a
+    upload   the p99 of another function during snapshots that store --mb in all, and its usual p99
+
+Only the last three parts take snapshots, and they need restic.
 """
 
 import argparse
@@ -28,6 +34,7 @@ import subprocess
 import sys
 import tempfile
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Callable, Iterator
@@ -47,7 +54,9 @@ BATCH_MB, BATCH_FILES = 256, 2000  # so that a call stays within its time limit
 POLL_S, CHANGE_PAUSE_MS, WAKES_PER_ROUND = 0.005, 10, 3
 SETTLE_S = 2.5  # a file that changed in the last two seconds counts as still being written
 # A peer would build its class archives after a minute, in the middle of the rounds.
-SETTINGS = "functions { allow-native = yes } runner { archive = no }"
+WITH_SNAPSHOTS = "functions { allow-native = yes } runner { archive = no }"
+SETTINGS = f"{WITH_SNAPSHOTS} volumes {{ snapshots = no }}"
+CHANGED_FILES, UPLOAD_POLL_S = 10, 0.002
 PLAIN, JSL = "plain Java", "jsl"
 # For each kind of release, whether the server has a health path, and whether it keeps writing.
 RELEASES = {"with a health path": (True, False), "without a health path": (False, False),
@@ -262,7 +271,100 @@ def memory(args: argparse.Namespace) -> None:
     verdict("additional MB", max(additional), 100, 30, most=True)
 
 
-PARTS = {"commits": commits, "release": release, "wake": wakes, "memory": memory}
+def take_snapshot(function: Function) -> None:
+    """The newest periodic snapshot replaces the previous one, so the repository stays small."""
+    function.cluster.expect(201, "POST", f"/volumes/{function.name}/snapshots",
+                            {"if_changed": True})
+
+
+def latencies_ms(function: Function, pause_s: float, action: Callable[[], object]) -> list[float]:
+    times: list[float] = []
+    with repeating(lambda: times.append(timed_ms(lambda: order(function, "", 0), 0)), pause_s):
+        action()
+    return times
+
+
+def runs_restic(cluster: Cluster, command: str) -> bool:
+    return any(read_proc(f"/proc/{pid}/cmdline").startswith(f"restic\0--no-cache\0{command}")
+               for pid in cluster.pids())
+
+
+def pause_ms(function: Function) -> float:
+    """The longest call while the mirror is updated. The upload follows, and is cancelled."""
+    def mirror() -> None:
+        with contextlib.closing(function.cluster.connect().begin(
+                "POST", f"/volumes/{function.name}/snapshots")):
+            wait_for("restic", lambda: runs_restic(function.cluster, "backup"), interval_s=0.1)
+
+    wait_for("the volume", lambda: function.cluster.expect(
+        200, "GET", f"/volumes/{function.name}")["state"] == "ready")
+    return max(latencies_ms(function, POLL_S, mirror))
+
+
+def copy_ms(cluster: Cluster, pattern: str, *options: str) -> float:
+    """The source is the mirror, which stands still. The copy is not synced."""
+    source, target = next(cluster.fixture.data.glob(pattern)), cluster.fixture.dir / "copy"
+    command = ["cp", "--reflink=never", *options, str(source), str(target)]
+    subprocess.check_call(["find", source, "-type", "f", "-exec", "cat", "{}", "+"],
+                          stdout=subprocess.DEVNULL)
+    ms = timed_ms(lambda: subprocess.check_call(command), 0)
+    subprocess.check_call(["rm", "-r", target])
+    os.sync()
+    return ms
+
+
+def pause_of_database(args: argparse.Namespace) -> None:
+    cluster = Cluster(1, WITH_SNAPSHOTS)
+    function = Function(cluster, "notes", args.mb)
+    order_in_batches(function, "fill-database", args.mb, BATCH_MB // 4)
+    order(function, "keep-updating", 1)
+    pause_ms(function)  # the first copy of the whole file
+    rounds = [(pause_ms(function), copy_ms(cluster, "volumes/*/1/notes.db")) for _ in range(args.n)]
+    cluster.close()
+    ms = print_medians(f"ms for a busy SQLite file of {args.mb} MB",
+                       {"pause": [r[0] for r in rounds], "cp": [r[1] for r in rounds]})
+    verdict("pause / cp", ms["pause"] / ms["cp"], 1, 0.3, most=True)
+
+
+def pause_of_files(args: argparse.Namespace) -> None:
+    def measure() -> tuple[float, float]:
+        order(function, "touch", CHANGED_FILES)
+        return pause_ms(function), copy_ms(cluster, "volumes/*/1", "-a")
+
+    cluster, files = Cluster(1, WITH_SNAPSHOTS), args.files // 2
+    function = Function(cluster, "notes", files * PAGE // MB)
+    order_in_batches(function, "create-small", files, BATCH_FILES)
+    pause_ms(function)
+    rounds = [measure() for _ in range(args.n)]
+    cluster.close()
+    ms = print_medians(f"ms for {files} files of 4 kB",
+                       {"pause": [r[0] for r in rounds], "cp -a": [r[1] for r in rounds]})
+    verdict("pause / cp -a", ms["pause"] / ms["cp -a"], 0.2, 0.05, most=True)
+
+
+def uploads(args: argparse.Namespace) -> None:
+    def p99_us(action: Callable[[], object]) -> float:
+        return lab.percentile(latencies_ms(other, UPLOAD_POLL_S, action), 99) * 1000
+
+    cluster = Cluster(1, WITH_SNAPSHOTS)
+    function, other = Function(cluster, "notes", args.mb), Function(cluster, "other", None)
+    for _ in range(10_000):
+        order(other, "", 0)
+    figures: dict[str, list[float]] = {"usual": [], "during a snapshot": []}
+    for _ in range(args.n):
+        figures["usual"].append(p99_us(lambda: time.sleep(2 * args.i)))
+        order_in_batches(function, "append", args.mb // args.n, BATCH_MB)
+        figures["during a snapshot"].append(p99_us(lambda: take_snapshot(function)))
+        time.sleep(args.i)
+        wait_for("the end of the expiry", lambda: not runs_restic(cluster, "forget"))
+    cluster.close()
+    us = print_medians("p99 of another function in µs", figures)
+    verdict("p99 during a snapshot / usual", us["during a snapshot"] / us["usual"], 3, 1.5,
+            most=True)
+
+
+PARTS = {"commits": commits, "release": release, "wake": wakes, "memory": memory,
+         "database": pause_of_database, "files": pause_of_files, "upload": uploads}
 
 
 def main() -> int:
@@ -270,7 +372,7 @@ def main() -> int:
     if os.getuid() != 0 or not shutil.which("mvn"):
         print("skipped: no Maven, or not root")
         return 0
-    needed = max(3 * args.mb * MB if "release" in args.parts else 0,
+    needed = max(3 * args.mb * MB if {"release", "database", "upload"} & {*args.parts} else 0,
                  2 * args.files * FILE_BYTES if "memory" in args.parts else 0) + SPARE_MB * MB
     if shutil.disk_usage(tempfile.gettempdir()).free < needed:
         raise SystemExit(f"volumes.py: {tempfile.gettempdir()} needs {needed // MB} MB of free "
