@@ -32,10 +32,9 @@ extern "C" {
 
 #define JSL_VOLUME_PATH_MAX 255 /**< Most bytes of jsl_instance_opts.volume_path. */
 
-#define JSL_VOLUME_SNAPSHOTS_MAX                                                   \
-	1000			  /**< A list has only this many, the newest ones. \
-				   */
-#define JSL_VOLUME_EMPTY_DIGEST 1 /**< The digest of an empty directory. */
+/** A list has at most this many snapshots, the newest ones. */
+#define JSL_VOLUME_SNAPSHOTS_MAX 1000
+#define JSL_VOLUME_EMPTY_DIGEST	 1 /**< The digest of an empty directory. */
 
 struct jsl_stream;
 
@@ -132,9 +131,8 @@ struct jsl_volume_result {
 	 * file changed in an export or after JSL_VOLUME_QUIET; -ENAMETOOLONG: a path is
 	 * too deep to be copied; or another error. With a repository also -ENOENT: it or
 	 * the snapshot does not exist; -ENOKEY: a file with credentials is unusable;
-	 * -EKEYREJECTED: the password is wrong; -EBADMSG: it
-	 * is damaged; -EBUSY: another host has locked it; -ETIMEDOUT: it does not
-	 * respond.
+	 * -EKEYREJECTED: the password is wrong; -EBADMSG: it is damaged; -EBUSY: another
+	 * host has locked it; -ETIMEDOUT: it does not respond.
 	 */
 	int err;
 	/**
@@ -154,8 +152,7 @@ struct jsl_volume_result {
 	 * have missed files. A measurement while the writer is paused is exact.
 	 */
 	uint64_t may_be_low;
-	/** The id of a backup's snapshot (borrowed), or "" if its digest was unchanged.
-	 */
+	/** The id of a backup's snapshot (borrowed), or "" if nothing has changed. */
 	const char *snapshot;
 	/** Of a backup. Each change of the directory alters it. 0: unknown. */
 	uint64_t digest;

@@ -146,8 +146,7 @@ struct jsl_arbiter_action {
 	struct jsl_arbiter_state state;
 	enum jsl_arbiter_change change;
 	bool has_succeeded;
-	bool has_yielded; /* FINISH: a release has ended a snapshot, which has not failed
-			   */
+	bool has_yielded; /* FINISH: a snapshot was cancelled for a release */
 };
 
 /** The steps of the operations; see arbiter.c. */

@@ -184,8 +184,7 @@ static json_t *find_latest(const json_t *snapshots)
 	return json_array_get(snapshots, 0);
 }
 
-/* Returns an entry of @list (borrowed), or NULL after a message. restic shows longer IDs.
- */
+/* Returns an entry of @list (borrowed), or NULL after a message. @id may be longer. */
 static json_t *find_snapshot(const json_t *list, const char *name, const char *id)
 {
 	const json_t *snapshots = json_object_get(list, "snapshots");

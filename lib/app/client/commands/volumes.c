@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* jsl-client volumes and volume. volume_archive.c and snapshots.c have further actions.
- */
+/* jsl-client volumes and volume. See also volume_archive.c and snapshots.c. */
 
 #include "config.h"
 

@@ -23,8 +23,7 @@ void jsl_audit_rpc(struct jsl_exchange *x, const Store__RpcRequest *q,
 void jsl_audit_file(const struct jsl_exchange *x, const uint8_t sha256[JSL_SHA256_LEN],
 		    uint64_t size, bool is_certain);
 
-/** Log that @client, from jsl_audit_client(), has read or replaced the data of a volume.
- */
+/** Log that @client, from jsl_audit_client(), has read or replaced a volume's data. */
 void jsl_audit_volume(const struct jsl_gateway *g, const char *name, const char *verb,
 		      const char *client);
 

@@ -92,12 +92,10 @@ static const char *remedy_for(const struct jsl_volume_request *q)
 {
 	if (q->is_uncertain && is_import(q))
 		return ", so the volume has either its old data or all of the archive; "
-		       "try "
-		       "again when it is back";
+		       "try again when it is back";
 	if (q->is_uncertain)
 		return ", so the volume has either its old data or all of the snapshot; "
-		       "try "
-		       "again when it is back";
+		       "try again when it is back";
 	if (q->message.kind == JSL_VOLUME_REQUEST(RESTORE))
 		return "; try again when it is back, or let an administrator restore the "
 		       "snapshot with accept_loss (--accept-loss) if its disk is lost";

@@ -12,11 +12,10 @@
  *	ID/index      the notes of the last mirror task
  *	ID/writer     locked by the sandbox of the instance
  *	ID/task       locked by the sandbox of a task
- *	snapshots/    without volumes { repository }: a repository ID, and their
- *`password`
+ *	snapshots/    the default repositories, named by ID, and their password
  *
  * Only sandboxes enter the data, the index and the repositories. These functions block,
- *and may run in any thread. Unless their comments say otherwise, they return 0 or -errno.
+ * and may run in any thread. They return 0 or -errno unless a comment says otherwise.
  */
 
 #include <limits.h>

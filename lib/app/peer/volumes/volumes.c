@@ -130,8 +130,7 @@ static int load_volume(void *arg, uint64_t id)
 	return 0;
 }
 
-/* Creates what @record asks for. Without memory, the next run of the timer tries again.
- */
+/* Creates what @record asks for. Without memory, the timer tries again. */
 static void create_volume(struct peer_volumes *all, const Store__Volume *record)
 {
 	jsl_autorelease Store__Volume *own =

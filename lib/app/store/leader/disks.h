@@ -33,8 +33,7 @@ Store__VolumeUsage *jsl_store__volume_usage(const struct jsl_store *s,
 /** Likewise for the target of the move of @v. */
 Store__VolumeUsage *jsl_store__target_usage(const struct jsl_store *s,
 					    const Store__Volume *v);
-/** Likewise for the directory @id of any generation on the disk of @n, which may be NULL.
- */
+/** Likewise for the directory @id of any generation on the disk of @n (or NULL). */
 Store__VolumeUsage *jsl_store__directory(const struct jsl_store_node *n, uint64_t id);
 
 /** The worker that most probably has the repository of @v, or NULL. */
