@@ -18,6 +18,7 @@ dist_docguides_DATA = \
 	%D%/guides/secrets.md \
 	%D%/guides/services.md \
 	%D%/guides/streams.md \
+	%D%/guides/background.md \
 	%D%/guides/volumes.md
 
 docoperationsdir = $(docdir)/operations

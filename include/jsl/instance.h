@@ -264,6 +264,22 @@ struct jsl_instance_opts {
 	 * Not NULL if volume_path is set.
 	 */
 	void (*on_needs_volume)(void *arg);
+	/**
+	 * Not 0: the instance works without calls, so it is never idle or frozen, and
+	 * only share limits its CPU time. The spec may then be a plain program, which
+	 * takes no calls. It is ready when it has lived for a few seconds, and any exit
+	 * is a failure.
+	 */
+	uint64_t background;
+	/**
+	 * Not 0: the instance runs jsl_spec.main, or else the program's usual entry
+	 * point, once. It has the sandbox of the handler or server that the spec
+	 * describes, works in the background, and is ready at once. on_log gets all of
+	 * its output, in pieces instead of lines, and only its standard error is masked.
+	 * If the program exits by itself, on_end gets its exit_code; otherwise that is
+	 * -1.
+	 */
+	uint64_t is_command;
 };
 
 /** A directory for jsl_instance_mount(). Start from JSL_INSTANCE_VOLUME_INIT. */
@@ -306,7 +322,8 @@ struct jsl_instance;
  *                   callback, and can only be freed
  * @param opts       borrowed for the call
  * @return 0; an error of jsl_runner_run(); -EINVAL: an option is missing or out of range,
- * or the spec is neither a handler nor a server, or has compile_only or try_start
+ * or the spec is a plain program without background or is_command, or has compile_only or
+ * try_start
  */
 JSL_API int jsl_instance_new(struct jsl_instance **ret_i, struct jsl_runner *r,
 			     const struct jsl_instance_opts *opts);
@@ -352,6 +369,16 @@ JSL_API int jsl_instance_pause(struct jsl_instance *i, void (*done)(void *arg),
  * @param i the instance
  */
 JSL_API void jsl_instance_unpause(struct jsl_instance *i);
+
+/**
+ * Stops or resumes reading the output of a command, which blocks when its pipes are full.
+ * on_log may still get what has been read, and gets the rest when the JVM has ended. For
+ * other instances this does nothing.
+ *
+ * @param i       the instance
+ * @param is_held true to stop reading
+ */
+JSL_API void jsl_instance_hold_output(struct jsl_instance *i, bool is_held);
 
 /**
  * Returns the size of the files on the volume that are deleted, but that the instance
@@ -418,7 +445,7 @@ JSL_API uint64_t jsl_instance_runnable_us(const struct jsl_instance *i);
  *    call or handshake;
  *  - -ESHUTDOWN: it drains or has ended; the callback that says so may still be due;
  *  - -EINVAL: method or target is missing, the headers are not pairs, or the stream and
- *    the flags do not suit the call;
+ *    the flags do not suit the call, or the instance never takes calls;
  *  - #JSL_E_LIMIT: the call or the request's id is too large;
  *  - #JSL_E_HEADERS: the call has a field that this library does not know;
  *  - -ENOMEM
@@ -591,6 +618,7 @@ JSL_API const char *jsl_instance_warning(const struct jsl_instance *i);
  *  - -ESHUTDOWN: its JVM has ended;
  *  - -EHOSTDOWN: it hibernates, and a thread dump does not wake it;
  *  - -EBUSY: too many requests are waiting;
+ *  - -ENOTSUP: it is a command, whose output would get the dump;
  *  - -ENOMEM
  */
 JSL_API int jsl_instance_threads(struct jsl_instance *i,

@@ -26,6 +26,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/host/host.c %D%/host/host.h \
 	%D%/host/jdk.c %D%/host/jdk.h \
 	%D%/host/jdk_paths.c \
+	%D%/instance/background.c \
 	%D%/instance/call_frame.c %D%/instance/call_frame.h \
 	%D%/instance/calls.c %D%/instance/calls.h \
 	%D%/instance/dump.c %D%/instance/dump.h \

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Real software keeps its data on a volume, and a failed migration undoes itself."""
 
+import json
 import re
 import shutil
 import time
@@ -38,6 +39,9 @@ class Data:
     def has(self, word: str) -> bool:
         raise NotImplementedError
 
+    def run_commands(self, run: Run, words: list[str]) -> None:
+        """Checks the product's administrative commands, if it has any."""
+
 
 class Triples(Data):
     def add(self, word: str) -> None:
@@ -68,6 +72,12 @@ class Users(Data):
     def has(self, word: str) -> bool:
         users = self.admin().ok("GET", "/admin/realms/master/users").json
         return word in [user["username"] for user in users]
+
+    def run_commands(self, run: Run, words: list[str]) -> None:
+        run.shell(KEYCLOAK_EXPORT)
+        realm = json.loads((run.project / "master.json").read_text())
+        same("the exported users", {"admin", *words}, {user["username"] for user in realm["users"]})
+        same("the users after the command", words, list(filter(self.has, words)))
 
 
 class Objects(Data):
@@ -162,6 +172,7 @@ def kept(name: str, project: Path, kind: type[Data], commands: Commands, functio
         data, archive = kind(run, function), run.directory / "data.tar.zst"
         words = [*live_through_changes(run, function, data), "export"]
         data.add("export")
+        data.run_commands(run, words)
         run.shell(f"jsl-client volume {function} export {archive}")
         print(run.shell("jsl-client volumes"), f"{archive.stat().st_size} bytes were exported")
         run.delete_functions()
@@ -242,6 +253,9 @@ KEYCLOAK = replace(
            " --env KC_BOOTSTRAP_ADMIN_USERNAME --env KC_BOOTSTRAP_ADMIN_PASSWORD"
            " --env 'KC_DB_URL_PROPERTIES=;WRITE_DELAY=0' --jvm-option=-Dkc.home.dir=/var/task"
            f" -- {product_rows.KEYCLOAK_ARGUMENTS}")
+KEYCLOAK_EXPORT = """
+jsl-client exec login -- export --optimized --realm master --file data/master.json
+jsl-client volume login export - | tar -x ./master.json"""
 EXAMPLE = Commands(java="", deploy="jsl-client deploy --env SPRING_SECURITY_USER_PASSWORD")
 
 ROWS = [

@@ -125,7 +125,7 @@ static void begin_with(struct jsl_pool_opts opts)
 
 static struct version *version_of(uint64_t number)
 {
-	return &w.versions[number & INT64_MAX];
+	return &w.versions[number & UINT32_MAX];
 }
 
 static void start_jvm(const struct jsl_pool_action *a)
@@ -490,7 +490,7 @@ static inline void begin_without_reserve(uint64_t mb)
 	begin_with(opts);
 }
 
-static void warm(uint64_t number)
+static inline void warm(uint64_t number)
 {
 	ck_assert_int_eq(finish(call(number, 1)), ANSWERED);
 }

@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "../lib/suite.h"
+#include "app/gateway/functions/command.h"
 #include "app/gateway/functions/function_logs.h"
 #include "app/gateway/functions/instances.h"
 #include "app/gateway/parse/fields.h"
@@ -283,6 +284,7 @@ START_TEST(has_the_fields_of_bodies)
 	check_object(jsl_fields_request, component("schemas", "Request"));
 	check_object(jsl_fields_key, component("schemas", "KeyRequest"));
 	check_object(jsl_fields_alias, component("schemas", "AliasRequest"));
+	check_object(jsl_fields_command, component("schemas", "CommandRequest"));
 	check_object(jsl_fields_resize_volume,
 		     component("schemas", "ResizeVolumeRequest"));
 	check_object(jsl_fields_adopt_volume, component("schemas", "AdoptVolumeRequest"));

@@ -31,6 +31,7 @@ import jsl.agent.junit.TestRun;
 import jsl.agent.jvm.ClassPath;
 import jsl.agent.jvm.Environment;
 import jsl.agent.jvm.Threads;
+import jsl.agent.program.Command;
 import jsl.agent.program.Entry;
 import jsl.agent.program.Hidden;
 import jsl.agent.program.Launch;
@@ -111,14 +112,27 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 		runner.archive.enter();
 		if (!runner.onlyChecks)
 			runner.writeFiles(in);
+		if (runner.deployment.command != null)
+			runner.beginCommand(in);
 		runner.startAgents();
 		if (runner.archive.task != null)
 			runner.admit();
 		runner.start(type == Frame.START, in);
 	}
 
-	private void start(boolean isInstance, InputStream in) throws Throwable {
+	/** The files are those of the handler or server, but from here on this is a program. */
+	private void beginCommand(InputStream in) throws Throwable {
+		handler = null;
+		mainClass = deployment.command.isEmpty() ? null : deployment.command;
 		if (port != null)
+			Server.setVariables(port, deployment);
+		Command.begin(in, out);
+	}
+
+	private void start(boolean isInstance, InputStream in) throws Throwable {
+		if (deployment.command != null)
+			run();
+		else if (port != null)
 			runServer(isInstance ? new Instance(in, out, deployment.concurrency) : job(in));
 		else if (isInstance)
 			new Instance(in, out, deployment.concurrency).serve(handler, deployment);
@@ -359,11 +373,13 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 			Entry entry = find(new ArrayList<>());
 
 			if (entry == null || entry.kind != Entry.MAIN)
-				throw NoHandler.noServer(mainClass, MainMethods.USUAL);
+				throw NoHandler.noMain(deployment.isPortless ? "background service" : "server",
+					mainClass, MainMethods.USUAL);
 			Server server = new Server(host, port, deployment);
 
 			server.setVariables();
 			launch(entry, server);
+			server.mainReturned();
 		} catch (Throwable e) {
 			host.end(e);
 		}

@@ -34,6 +34,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/commands.h \
 	%D%/commands/consent.c %D%/commands/consent.h \
 	%D%/commands/deploy.c %D%/commands/deploy.h \
+	%D%/commands/exec.c \
 	%D%/commands/function_logs.c %D%/commands/function_logs.h \
 	%D%/commands/functions.c \
 	%D%/commands/gateways.c \

@@ -29,7 +29,7 @@
 #define ANY	SIZE_MAX
 #define READS	(CLIENT_JSON | CLIENT_RETRY)
 #define SELECTS (READS | CLIENT_NAMES | CLIENT_FILTER)
-#define PROGRAM (READS | CLIENT_JDK | CLIENT_LIMITS | CLIENT_PROGRAM)
+#define PROGRAM (READS | CLIENT_JDK | CLIENT_LIMITS | CLIENT_PROGRAM | CLIENT_MAIN)
 #define JOB                                                                     \
 	(PROGRAM | CLIENT_GRADING | CLIENT_NAMES | CLIENT_QUEUE | CLIENT_WAIT | \
 	 CLIENT_RETRIES | CLIENT_REPORT)
@@ -193,6 +193,14 @@ static const struct command {
 	 .topic = INSPECT, .summary = "Call a function",
 	 .example = "call tax\n"
 		    "call shop /items/7 -X DELETE -H 'If-Match: 3'"},
+	{"exec", client_exec, 1, 1, ANY, CLIENT_MAIN | CLIENT_EXEC,
+	 " NAME[@VERSION] [-- ARG...]",
+	 "exec takes a function, and its arguments behind --, as in: exec shop -- migrate",
+	 "Run the code of a function once, with its variables, network and volume. Print\n"
+	 "the output as it comes, and exit as the program does. The ARGs replace those of\n"
+	 "the function. With a volume, the running instance stops meanwhile.",
+	 .topic = INSPECT, .summary = "Run a one-off command with a function's code and data",
+	 .example = "exec shop --main shop.Reindex -- --all"},
 	{"functions", client_functions, 0, 1, 0, READS | CLIENT_SAVE,
 	 " [NAME]", "functions takes one name at most",
 	 "List the functions, or print the versions, URLs and settings of one. For a task,\n"

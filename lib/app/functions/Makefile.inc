@@ -6,6 +6,7 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 %C%_libjsl_functions_la_SOURCES = \
 	%D%/pack.c %D%/pack.h \
 	%D%/records.c %D%/records.h \
+	%D%/model/command.h \
 	%D%/model/message.c %D%/model/message.h \
 	%D%/model/placement.c %D%/model/placement.h \
 	%D%/model/settings.c %D%/model/settings.h \

@@ -21,6 +21,7 @@
 #include "app/gateway/aws/service.h"
 #include "app/gateway/files/files.h"
 #include "app/gateway/functions/aliases.h"
+#include "app/gateway/functions/command.h"
 #include "app/gateway/functions/deploy.h"
 #include "app/gateway/functions/domains.h"
 #include "app/gateway/functions/function_counts.h"
@@ -71,6 +72,7 @@ const struct jsl_route jsl_routes[] = {
 	 .api = jsl_api_rollback},
 	{JSL_HTTP_GET, "/functions/{name}/rollout", JSL_HTTP_KEYS,
 	 .api = jsl_api_rollout},
+	{JSL_HTTP_POST, "/functions/{name}/exec", JSL_HTTP_KEYS, .api = jsl_api_exec},
 	{JSL_HTTP_POST, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_post_function,
 	 .gate = jsl_access_gate_post},
 	{JSL_HTTP_GET, "/functions/{name}", JSL_HTTP_KEYS, .api = jsl_api_function},

@@ -18,6 +18,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/abandoned.c \
 	%D%/host/calls.c \
 	%D%/host/candidates.c \
+	%D%/host/commands.c \
 	%D%/host/diagnosis.c %D%/host/diagnosis.h \
 	%D%/host/drain.c \
 	%D%/host/host.c %D%/host/host.h \

@@ -60,10 +60,15 @@ static void order_mirror(struct jsl_arbiter *a)
 	order_task(a, JSL_ARBITER_PREPARING, JSL_ARBITER_MIRROR, JSL_ARBITER_LIVE);
 }
 
+static bool is_irreversible(const struct jsl_arbiter *a)
+{
+	return (a->trial & JSL_ARBITER_BACKGROUND) != 0;
+}
+
 static void order_save(struct jsl_arbiter *a, enum jsl_arbiter_change change,
 		       struct jsl_arbiter_state state)
 {
-	state.has_undo = change == JSL_ARBITER_ARMED;
+	state.has_undo = change == JSL_ARBITER_ARMED && !is_irreversible(a);
 	a->saving = (struct jsl_arbiter_action){
 		.kind = JSL_ARBITER_SAVE, .state = state, .change = change};
 	order(a, JSL_ARBITER_SAVING, a->saving);
@@ -87,7 +92,40 @@ static void order_swap(struct jsl_arbiter *a, enum jsl_arbiter_change change,
 	next.dirs[aside] = a->state.dirs[JSL_ARBITER_LIVE];
 	mark(&next, JSL_ARBITER_SPARE, false);
 	mark(&next, aside, aside == JSL_ARBITER_REPLACED && a->view.takes_snapshots);
+	next.is_halted &= change != JSL_ARBITER_SWITCHED;
 	order_save(a, change, next);
+}
+
+/*
+ * The mirror has the data from before a trial that is not undone. While the volume is
+ * halted, an earlier copy has the last good data, and no later one may displace it.
+ */
+static void keep_mirror(const struct jsl_arbiter *a, struct jsl_arbiter_state *next)
+{
+	bool is_command = (a->trial & JSL_ARBITER_COMMAND) != 0;
+
+	if (!is_command && (a->was_halted || next->served.number == 0))
+		return;
+	if (a->view.takes_snapshots) {
+		mark(next, JSL_ARBITER_SPARE, true);
+	} else if (a->trial != 0 && !a->was_halted) {
+		next->dirs[JSL_ARBITER_SPARE] = a->state.dirs[JSL_ARBITER_REPLACED];
+		next->dirs[JSL_ARBITER_REPLACED] = a->state.dirs[JSL_ARBITER_SPARE];
+		mark(next, JSL_ARBITER_SPARE, false);
+	}
+}
+
+static void arm(struct jsl_arbiter *a)
+{
+	const struct jsl_arbiter_claim *c = jsl_arbiter__next_trial(a);
+	struct jsl_arbiter_state next = a->state;
+
+	a->trial = c != NULL ? c->flags : 0;
+	a->was_halted = next.is_halted;
+	if (is_irreversible(a))
+		keep_mirror(a, &next);
+	next.is_halted |= a->trial == JSL_ARBITER_BACKGROUND && next.served.number != 0;
+	order_save(a, JSL_ARBITER_ARMED, next);
 }
 
 /* A second release may be the rollback of the first, whose snapshot is then needed. */
@@ -229,7 +267,7 @@ static void end_mirror(struct jsl_arbiter *a, bool has_succeeded, bool was_cance
 	has_succeeded &= !a->is_retried;
 	a->is_retried = false;
 	if (has_succeeded && a->operation == JSL_ARBITER_RELEASE) {
-		order_save(a, JSL_ARBITER_ARMED, a->state);
+		arm(a);
 	} else if (has_succeeded) {
 		order_task(a, JSL_ARBITER_READING, JSL_ARBITER_READ, JSL_ARBITER_SPARE);
 	} else {
@@ -374,21 +412,32 @@ static void review_task(struct jsl_arbiter *a)
 		order(a, JSL_ARBITER_FINISHING, proceed);
 }
 
+static void pass_trial(struct jsl_arbiter *a)
+{
+	struct jsl_arbiter_state next = a->state;
+
+	if (!is_irreversible(a))
+		keep_mirror(a, &next);
+	if ((a->trial & JSL_ARBITER_COMMAND) == 0) {
+		next.history = a->view.history;
+		next.served = a->holder->revision;
+		next.is_halted = false;
+	}
+	order_save(a, JSL_ARBITER_SETTLED, next);
+}
+
 static void review_trial(struct jsl_arbiter *a)
 {
 	struct jsl_arbiter_state next = a->state;
 
 	if (jsl_arbiter__has_passed(a)) {
-		mark(&next, JSL_ARBITER_SPARE,
-		     a->view.takes_snapshots && a->state.served.number != 0);
-		next.history = a->view.history;
-		next.served = a->holder->revision;
-		order_save(a, JSL_ARBITER_SETTLED, next);
+		pass_trial(a);
 	} else if (arbiter_has_writer(a)) {
 		return;
-	} else if (a->is_touched && JSL_RULE(V4_UNDO)) {
+	} else if (a->is_touched && next.has_undo && JSL_RULE(V4_UNDO)) {
 		order_swap(a, JSL_ARBITER_UNDONE, JSL_ARBITER_DISCARDED);
-	} else if (a->is_touched || jsl_arbiter__next_trial(a) == NULL) {
+	} else if (a->is_touched || jsl_arbiter__armed_trial(a) == NULL) {
+		next.is_halted &= a->is_touched || a->was_halted;
 		order_save(a, JSL_ARBITER_SETTLED, next);
 	}
 }

@@ -18,6 +18,9 @@
  * crashes while the undo is pending, the mirror can become the live directory without an
  * agreement with any other node.
  *
+ * A command is a trial too, and passes when it exits. The trial of a background service
+ * has no undo, and *halts* the previous revision instead (V8).
+ *
  * The data from before a release or an import is *unsaved* until a snapshot has it (V6).
  */
 
@@ -48,6 +51,7 @@ struct jsl_arbiter_revision {
 struct jsl_arbiter_state {
 	uint32_t dirs[JSL_ARBITER_ROLES];
 	bool has_undo;	  /* the spare directory has the data from before a trial */
+	bool is_halted;	  /* the revision `served` must not start without a trial */
 	uint32_t unsaved; /* a bit for the number of each such directory */
 	uint64_t history;
 	struct jsl_arbiter_revision served; /* the last one that was admitted */
@@ -79,10 +83,17 @@ struct jsl_arbiter_view {
 	bool has_room; /* on the disk, for another copy of the data */
 };
 
+/** These flags change the trial of a claim (V8). */
+enum {
+	JSL_ARBITER_COMMAND = 1,
+	JSL_ARBITER_BACKGROUND = 2, /* it may acknowledge work at any moment */
+};
+
 /** An instance that needs the volume. The caller embeds this in its own object. */
 struct jsl_arbiter_claim {
 	/* Set by the caller. A candidate has no revision until jsl_arbiter_adopt(). */
 	bool is_candidate;
+	unsigned flags;
 	struct jsl_arbiter_revision revision;
 
 	/* Private. */
@@ -112,8 +123,8 @@ enum jsl_arbiter_change {
 enum jsl_arbiter_action_kind {
 	/* For .claim, which stays with the arbiter until jsl_arbiter_drop(). */
 	JSL_ARBITER_GRANT = 1, /* start it on .dir; then jsl_arbiter_ready() */
-	JSL_ARBITER_ADMIT,     /* it may take calls */
-	JSL_ARBITER_REFUSE,    /* end it: the access or the last task is the reason */
+	JSL_ARBITER_ADMIT,     /* it may take calls, or report the end of its command */
+	JSL_ARBITER_REFUSE,    /* end it, for the access, the last task or .is_halted */
 	JSL_ARBITER_EVICT,     /* stop it for .operation, or else for the access */
 	JSL_ARBITER_PAUSE,     /* then jsl_arbiter_paused() */
 	JSL_ARBITER_UNPAUSE,
@@ -142,10 +153,11 @@ struct jsl_arbiter_action {
 	enum jsl_arbiter_action_kind kind;
 	struct jsl_arbiter_claim *claim;
 	enum jsl_arbiter_operation operation;
+	unsigned flags; /* EVICT: those of the claim that waits for a trial */
 	uint32_t dir, mirror;
 	struct jsl_arbiter_state state;
 	enum jsl_arbiter_change change;
-	bool has_succeeded;
+	bool has_succeeded, is_halted;
 	bool has_yielded; /* FINISH: a snapshot was cancelled for a release */
 };
 
@@ -167,11 +179,12 @@ enum jsl_arbiter_phase {
 	JSL_ARBITER_DESTROYED,
 };
 
-/** The caller may read `state`, `holder` and `operation`. */
+/** The caller may read `state`, `holder`, `operation` and `trial`. */
 struct jsl_arbiter {
 	struct jsl_arbiter_state state; /* as on the disk */
 	struct jsl_arbiter_claim *holder;
 	enum jsl_arbiter_operation operation;
+	unsigned trial; /* the flags of the claim for which the last trial was armed */
 
 	struct jsl_arbiter_view view;
 	struct jsl_list claims;	  /* that wait, the oldest first */
@@ -183,6 +196,7 @@ struct jsl_arbiter {
 	bool is_locked, awaits_lock; /* processes other than the holder's may be left */
 	bool is_pause_ordered, is_paused;
 	bool is_touched;	       /* a trial may have changed the live directory */
+	bool was_halted;	       /* before that trial */
 	bool is_cancelled, is_retried; /* of the running task */
 
 	struct jsl_arbiter_transfer {
@@ -201,11 +215,14 @@ void jsl_arbiter_init(struct jsl_arbiter *a, const struct jsl_arbiter_state *sta
 bool jsl_arbiter_next(struct jsl_arbiter *a, struct jsl_arbiter_action *ret);
 void jsl_arbiter_set_view(struct jsl_arbiter *a, const struct jsl_arbiter_view *view);
 
+/** True if a background service stays stopped after a failed trial (V8). */
+bool jsl_arbiter_is_halted(const struct jsl_arbiter *a);
+
 /* ---- instances ---- */
 
 /** @c is borrowed until jsl_arbiter_drop(). */
 void jsl_arbiter_claim(struct jsl_arbiter *a, struct jsl_arbiter_claim *c);
-/** The instance of @c has started, and could take calls. */
+/** The instance of @c has started and could take calls, or its command has exited. */
 void jsl_arbiter_ready(struct jsl_arbiter_claim *c);
 /** The candidate @c has been committed as @revision. */
 void jsl_arbiter_adopt(struct jsl_arbiter_claim *c, struct jsl_arbiter_revision revision);

@@ -34,6 +34,9 @@ static inline bool arbiter_needs_pause(const struct jsl_arbiter *a)
 
 /** The waiting claim that should get the next trial, or NULL. */
 struct jsl_arbiter_claim *jsl_arbiter__next_trial(const struct jsl_arbiter *a);
+/** The same, if the armed trial suits that claim. */
+struct jsl_arbiter_claim *jsl_arbiter__armed_trial(const struct jsl_arbiter *a);
+
 /** True if the holder on trial has earned its admission. */
 bool jsl_arbiter__has_passed(const struct jsl_arbiter *a);
 /** No trial is possible, because the mirror has failed. */

@@ -33,9 +33,15 @@ static bool is_named(const struct jsl_arbiter *a, const struct jsl_arbiter_claim
 	return !c->is_candidate && compare(c->revision, a->view.newest) == 0;
 }
 
+static bool is_command(const struct jsl_arbiter_claim *c)
+{
+	return (c->flags & JSL_ARBITER_COMMAND) != 0;
+}
+
 static bool is_ordinary(const struct jsl_arbiter *a, const struct jsl_arbiter_claim *c)
 {
-	return is_named(a, c) && (compare_with_served(a, c) == 0 || !JSL_RULE(V4_FORCED));
+	return is_named(a, c) && !is_command(c) &&
+	       (compare_with_served(a, c) == 0 || !JSL_RULE(V4_FORCED));
 }
 
 static bool needs_trial(const struct jsl_arbiter *a, const struct jsl_arbiter_claim *c)
@@ -44,7 +50,7 @@ static bool needs_trial(const struct jsl_arbiter *a, const struct jsl_arbiter_cl
 		return true;
 	if (!is_named(a, c) || is_ordinary(a, c))
 		return false;
-	return compare_with_served(a, c) > 0 || !JSL_RULE(V2_STALE);
+	return compare_with_served(a, c) >= 0 || !JSL_RULE(V2_STALE);
 }
 
 /* A candidate comes first, because it may be the repair of the other revision. */
@@ -63,11 +69,20 @@ struct jsl_arbiter_claim *jsl_arbiter__next_trial(const struct jsl_arbiter *a)
 	return next;
 }
 
+struct jsl_arbiter_claim *jsl_arbiter__armed_trial(const struct jsl_arbiter *a)
+{
+	struct jsl_arbiter_claim *c = jsl_arbiter__next_trial(a);
+
+	return c != NULL && c->flags == a->trial ? c : NULL;
+}
+
 bool jsl_arbiter__has_passed(const struct jsl_arbiter *a)
 {
 	const struct jsl_arbiter_claim *c = a->holder;
 
-	if (c == NULL || c->is_evicted || a->view.access == JSL_ARBITER_UNKNOWN)
+	if (c == NULL || c->is_evicted)
+		return false;
+	if (a->view.access == JSL_ARBITER_UNKNOWN && !is_command(c))
 		return false;
 	return (c->is_ready || !JSL_RULE(V4_READY)) &&
 	       (!c->is_candidate || !JSL_RULE(V4_COMMIT));
@@ -138,8 +153,8 @@ static bool is_in_the_way(const struct jsl_arbiter *a)
 	case JSL_ARBITER_FILLED: return !a->transfer.is_abandoned;
 	case JSL_ARBITER_ON_TRIAL:
 		/* A committed revision that hangs must not delay its repair. */
-		return !a->holder->is_candidate && !a->holder->is_ready && next != NULL &&
-		       next->is_candidate;
+		return !a->holder->is_candidate && !is_command(a->holder) &&
+		       !a->holder->is_ready && next != NULL && next->is_candidate;
 	default: return false;
 	}
 }
@@ -147,7 +162,8 @@ static bool is_in_the_way(const struct jsl_arbiter *a)
 static bool next_for_holder(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
 {
 	struct jsl_arbiter_claim *c = a->holder;
-	bool is_closed = a->view.access >= JSL_ARBITER_CLOSED;
+	bool has_exited = is_command(c) && c->is_ready;
+	bool is_closed = a->view.access >= JSL_ARBITER_CLOSED && !has_exited;
 
 	*ret = (struct jsl_arbiter_action){.claim = c};
 	if (a->is_pause_ordered != arbiter_needs_pause(a)) {
@@ -155,16 +171,35 @@ static bool next_for_holder(struct jsl_arbiter *a, struct jsl_arbiter_action *re
 		a->is_paused = false;
 		ret->kind = a->is_pause_ordered ? JSL_ARBITER_PAUSE : JSL_ARBITER_UNPAUSE;
 	} else if (!c->is_evicted && (is_closed || is_in_the_way(a))) {
+		const struct jsl_arbiter_claim *next = jsl_arbiter__next_trial(a);
+
 		c->is_evicted = true;
+		ret->flags = next != NULL ? next->flags : 0;
 		ret->kind = JSL_ARBITER_EVICT;
 		ret->operation = is_closed ? JSL_ARBITER_NOTHING : a->operation;
 	} else if (!c->is_admitted && !c->is_evicted &&
-		   (!a->state.has_undo ||
+		   (!a->is_touched ||
 		    (a->phase == JSL_ARBITER_SAVING && !JSL_RULE(V4_DURABLE)))) {
 		c->is_admitted = true;
 		ret->kind = JSL_ARBITER_ADMIT;
 	}
 	return ret->kind != 0;
+}
+
+/* V8. The data may no longer suit the revision that has last served. */
+static void refuse_halted(struct jsl_arbiter *a)
+{
+	jsl_list_foreach_safe (it, &a->claims) {
+		if (!is_ordinary(a, claim_of(it)))
+			continue;
+		jsl_list_remove(it);
+		jsl_list_push_back(&a->refusals, it);
+	}
+}
+
+bool jsl_arbiter_is_halted(const struct jsl_arbiter *a)
+{
+	return a->state.is_halted && a->operation != JSL_ARBITER_RELEASE;
 }
 
 bool jsl_arbiter__next_order(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
@@ -173,10 +208,14 @@ bool jsl_arbiter__next_order(struct jsl_arbiter *a, struct jsl_arbiter_action *r
 
 	if (a->view.access >= JSL_ARBITER_NO_STARTS)
 		jsl_list_splice(&a->refusals, &a->claims);
+	if (jsl_arbiter_is_halted(a))
+		refuse_halted(a);
 	it = jsl_list_pop_front(&a->refusals);
 	if (it != NULL) {
-		*ret = (struct jsl_arbiter_action){.kind = JSL_ARBITER_REFUSE,
-						   .claim = claim_of(it)};
+		*ret = (struct jsl_arbiter_action){
+			.kind = JSL_ARBITER_REFUSE,
+			.claim = claim_of(it),
+			.is_halted = is_ordinary(a, claim_of(it)) && a->state.is_halted};
 		return true;
 	}
 	if (a->is_locked && !a->awaits_lock) {
@@ -205,8 +244,8 @@ static bool allows_writer(const struct jsl_arbiter *a)
 static struct jsl_arbiter_claim *choose(const struct jsl_arbiter *a)
 {
 	if (a->phase == JSL_ARBITER_ON_TRIAL)
-		return a->is_touched ? NULL : jsl_arbiter__next_trial(a);
-	if (a->view.access != JSL_ARBITER_OPEN ||
+		return a->is_touched ? NULL : jsl_arbiter__armed_trial(a);
+	if (a->view.access != JSL_ARBITER_OPEN || a->state.is_halted ||
 	    (!allows_writer(a) && JSL_RULE(V2_PHASE)))
 		return NULL;
 	jsl_list_foreach (it, &a->claims)
@@ -223,7 +262,7 @@ bool jsl_arbiter__next_grant(struct jsl_arbiter *a, struct jsl_arbiter_action *r
 		return false;
 	jsl_list_remove(&c->link);
 	a->holder = c;
-	a->is_touched = a->state.has_undo;
+	a->is_touched = a->phase == JSL_ARBITER_ON_TRIAL;
 	*ret = (struct jsl_arbiter_action){.kind = JSL_ARBITER_GRANT,
 					   .claim = c,
 					   .dir = a->state.dirs[JSL_ARBITER_LIVE]};

@@ -221,7 +221,7 @@ static void on_spool(void *arg, int state)
 		jsl_runner__spool_free(&c->spool);
 	}
 	if (vm != NULL) {
-		jsl_runner__vm_hold_stdout(vm, state == JSL_SPOOL_BEHIND);
+		jsl_runner__vm_hold(vm, JSL_STDOUT, state == JSL_SPOOL_BEHIND);
 		if (state < 0)
 			jsl_runner__vm_stop(vm, JSL_STOP_FILE);
 	} else if (state < 0) {

@@ -108,8 +108,8 @@ static void advance(struct comparator *g)
 			finish(g);
 		return;
 	}
-	jsl_runner__vm_hold_stdout(job->attempt.vm,
-				   evbuffer_get_length(c->ahead) >= AHEAD_MAX);
+	jsl_runner__vm_hold(job->attempt.vm, JSL_STDOUT,
+			    evbuffer_get_length(c->ahead) >= AHEAD_MAX);
 	if (c->failed)
 		jsl_runner__vm_stop(job->attempt.vm, JSL_STOP_FILE);
 	else if (is_too_long(g))

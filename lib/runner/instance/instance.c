@@ -213,7 +213,8 @@ static bool on_frame(void *arg, const struct jsl_runner__frame *frame)
 	struct jsl_runner__report report;
 	uint64_t now = instance_now_us(i);
 
-	if (frame->type == JSL_FRAME_ENDED || frame->type == JSL_FRAME_AWAITS) {
+	if (frame->type == JSL_FRAME_ENDED || frame->type == JSL_FRAME_AWAITS ||
+	    (i->opts.is_command != 0 && frame->type != JSL_FRAME_STARTED)) {
 		jsl_runner__run_frame(i->job, frame);
 		return true;
 	}
@@ -250,21 +251,22 @@ static void take_dump(struct jsl_instance *i, struct jsl_bytes bytes, uint64_t n
 static int on_output(void *arg, enum jsl_stdio stream, struct jsl_bytes bytes)
 {
 	struct jsl_instance *i = arg;
+	enum jsl_instance_stream source =
+		stream == JSL_STDOUT ? JSL_INSTANCE_STDOUT : JSL_INSTANCE_STDERR;
 	int err = jsl_runner__run_mask(i->job, stream, &bytes);
 
 	if (err != 0 || bytes.len == 0)
 		return err;
 	if (stream == JSL_STDOUT && i->dump != NULL) {
 		take_dump(i, bytes, instance_now_us(i));
+	} else if (i->opts.is_command != 0) {
+		err = jsl_runner__lines_pass(&i->lines, source, bytes);
 	} else {
-		jsl_runner__lines_split(&i->lines,
-					stream == JSL_STDOUT ? JSL_INSTANCE_STDOUT
-							     : JSL_INSTANCE_STDERR,
-					bytes, instance_now_us(i));
+		jsl_runner__lines_split(&i->lines, source, bytes, instance_now_us(i));
 		jsl_runner__diagnose_text(i->job, bytes);
 	}
 	tell_soon(i);
-	return 0;
+	return err;
 }
 
 /** The end of its input makes the JVM run its shutdown hooks. */
@@ -336,7 +338,9 @@ static int explain_end(struct jsl_instance *i)
 			facts.jvm.used.hit == JSL_BOX_HIT_CPU ? "--cpu-ms"
 							      : "--memory-mb");
 	if (facts.jvm.stop != JSL_STOP_DISMISSED && i->hooks_us == 0)
-		rc = jsl_runner__result_instance_ended(res, &facts, &i->job->limits);
+		rc = i->is_portless ? jsl_runner__background_ended(i, &facts)
+				    : jsl_runner__result_instance_ended(res, &facts,
+									&i->job->limits);
 	if (rc > 0 && i->state == STARTING)
 		return rc;
 	if (rc > 0)
@@ -428,6 +432,7 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 		return err;
 	jsl_runner__cpu_share_join(&i->cpu, &job->jobs->shares, i->vm, i->opts.owner,
 				   i->opts.share);
+	i->cpu.is_background = i->opts.background != 0;
 	jsl_runner__start_begin(i, instance_now_us(i));
 	return 0;
 }
@@ -649,8 +654,9 @@ static int take_opts(const struct jsl_instance_opts *given,
 	err = jsl_sized_in(ret_spec, ret_opts->spec, ret_opts->spec_size, jsl_spec);
 	if (err != 0)
 		return err;
-	if (!jsl_runner__takes_calls(ret_spec) || ret_spec->compile_only != 0 ||
-	    ret_spec->try_start != 0)
+	if ((!jsl_runner__takes_calls(ret_spec) && ret_opts->background == 0 &&
+	     ret_opts->is_command == 0) ||
+	    ret_spec->compile_only != 0 || ret_spec->try_start != 0)
 		return -EINVAL;
 	ret_spec->input = (struct jsl_bytes){0};
 	ret_spec->input_file = ret_spec->expected_file = NULL;
@@ -685,6 +691,8 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 	snprintf(i->timeout, sizeof(i->timeout), JSL_RUNNER__WALL_EXCEEDED,
 		 i->job->limits.wall_ms);
 	err = jsl_runner__job_limit_start(i->job, i->opts.start_ms);
+	if (err == 0 && i->is_portless)
+		err = jsl_runner__background_configure(i, spec);
 	if (err == 0 && i->opts.is_candidate != 0)
 		err = jsl_runner__frame_put_text(i->job->program, JSL_TAG_CANDIDATE, "");
 	if (err == 0 && i->opts.is_candidate != 0 && i->job->volume != NULL)
@@ -739,6 +747,7 @@ int jsl_runner__instance_new(struct jsl_instance **ret_i,
 	evtimer_assign(&i->flush, set->jobs->host->base, on_flush, i);
 	evtimer_assign(&i->pump, set->jobs->host->base, on_pump, i);
 	evtimer_assign(&i->timer, set->jobs->host->base, jsl_runner__life_on_timer, i);
+	jsl_runner__background_init(i, &spec);
 	err = make_job(i, &spec);
 	if (err == 0)
 		err = init_calls(i);
@@ -832,7 +841,7 @@ int jsl_instance_call(struct jsl_instance *i, const struct jsl_call *given, void
 		err = jsl_runner__call_frame_size(&call, &size);
 	if (err != 0)
 		return err;
-	if (call.flags != 0 && i->opts.on_head == NULL)
+	if (i->is_portless || (call.flags != 0 && i->opts.on_head == NULL))
 		return -EINVAL;
 	if (i->state != READY)
 		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
@@ -968,6 +977,8 @@ int jsl_instance_threads(struct jsl_instance *i,
 	uint64_t now = instance_now_us(i);
 	int err;
 
+	if (i->opts.is_command != 0)
+		return -ENOTSUP;
 	if (i->vm == NULL)
 		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
 	if (i->state == STARTING && i->start.clock.is_suspended)

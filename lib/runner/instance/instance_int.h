@@ -5,7 +5,7 @@
 /*
  * One instance. instance.c connects it to its JVM and to the application, and life.c
  * moves it through its states, of which start.c has the first. volume.c has its volume
- * and its pauses.
+ * and its pauses, and background.c the instances that take no calls.
  */
 
 #include "base/clock.h"
@@ -41,6 +41,7 @@ struct jsl_instance {
 	struct jsl_runner__instances *set; /* NULL: the runner was freed */
 	struct jsl_instance_opts opts;
 	uint32_t shutdown_ms;
+	bool is_portless; /* it takes no calls */
 	enum instance_state state;
 	struct instance_start start;
 	struct instance_pause pause;
@@ -108,6 +109,16 @@ uint64_t jsl_runner__start_deadline(const struct jsl_instance *i, uint64_t now);
 
 /** End a start that has timed out. */
 void jsl_runner__start_check(struct jsl_instance *i, uint64_t now);
+
+/** Adapt @spec, before its job is made, if the instance takes no calls. */
+void jsl_runner__background_init(struct jsl_instance *i, struct jsl_spec *spec);
+
+/** Tell the agent of a portless instance what to run. Returns 0 or -ENOMEM. */
+int jsl_runner__background_configure(struct jsl_instance *i, const struct jsl_spec *spec);
+
+/** Set the result of a JVM that has ended by itself; see jsl_runner__result_ran(). */
+int jsl_runner__background_ended(struct jsl_instance *i,
+				 const struct jsl_runner__facts *facts);
 
 /** Implements jsl_runner__job_type.on_wait. */
 void jsl_runner__instance_on_wait(struct jsl_runner_job *job);

@@ -318,7 +318,7 @@ static uint64_t idle_deadline(const struct jsl_instance *i)
 {
 	if (i->state != READY || i->cpu.activity != JSL_CPU_ACTIVE ||
 	    i->calls.n_places > 0 || jsl_runner__calls_are_running(&i->calls) ||
-	    i->dump != NULL || !is_awake(i))
+	    i->dump != NULL || !is_awake(i) || i->opts.background != 0)
 		return UINT64_MAX;
 	return i->rest_us + IDLE_AFTER_US;
 }
@@ -372,8 +372,9 @@ void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now)
 	if (!is_awake(i))
 		follow_sleep(i, now);
 	jsl_box_gauge_set(&i->gauges->calls, i->calls.n_places);
-	/* Like a stream, the garbage collection for a sleep is exempt from cpu_ms. */
-	jsl_box_gauge_set(&i->gauges->streams, i->streams.n_unbounded + is_collecting(i));
+	/* Like streams, the collection for a sleep and background work have no cpu_ms. */
+	jsl_box_gauge_set(&i->gauges->streams, i->streams.n_unbounded + is_collecting(i) +
+						       (i->opts.background != 0));
 	if (i->state == DRAINING && jsl_runner__streams_are_spared(&i->streams))
 		dismiss(i, now);
 	arm(i, now);

@@ -6,6 +6,7 @@
 #include "config.h"
 
 #include <assert.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -62,6 +63,17 @@ static void end_line(struct jsl_runner__lines *l, struct jsl_runner__line **line
 	if (*line != NULL)
 		jsl_list_push_back(&l->due, &(*line)->link);
 	*line = NULL;
+}
+
+int jsl_runner__lines_pass(struct jsl_runner__lines *l, enum jsl_instance_stream stream,
+			   struct jsl_bytes piece)
+{
+	struct jsl_runner__line *line = NULL;
+
+	if (!extend(&line, stream, piece))
+		return -ENOMEM;
+	end_line(l, &line);
+	return 0;
 }
 
 void jsl_runner__lines_flush(struct jsl_runner__lines *l)

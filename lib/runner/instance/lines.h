@@ -34,6 +34,10 @@ struct jsl_runner__lines {
 void jsl_runner__lines_init(struct jsl_runner__lines *l);
 void jsl_runner__lines_deinit(struct jsl_runner__lines *l);
 
+/** Add a piece of a command's output as it is, without a limit. Returns 0 or -ENOMEM. */
+int jsl_runner__lines_pass(struct jsl_runner__lines *l, enum jsl_instance_stream stream,
+			   struct jsl_bytes piece);
+
 /** Add a whole line. A @request_id with a blank or a byte outside ASCII is left out. */
 void jsl_runner__lines_add(struct jsl_runner__lines *l, enum jsl_instance_stream stream,
 			   struct jsl_bytes request_id, struct jsl_bytes text,

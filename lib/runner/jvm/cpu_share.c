@@ -129,7 +129,8 @@ void jsl_runner__cpu_shares_deinit(struct jsl_runner__cpu_shares *all)
 bool jsl_runner__cpu_shares_have_busy_instance(const struct jsl_runner__cpu_shares *all)
 {
 	jsl_list_foreach (it, &all->members)
-		if (competes(member(it), false) && member(it)->activity != JSL_CPU_JOB)
+		if (competes(member(it), false) && member(it)->activity != JSL_CPU_JOB &&
+		    !member(it)->is_background)
 			return true;
 	return false;
 }

@@ -34,6 +34,7 @@ struct jsl_runner__cpu_share {
 	struct jsl_runner__cpu_shares *all;
 	struct jsl_runner__vm *vm;
 	enum jsl_runner__activity activity;
+	bool is_background; /* it is always active, so nothing waits for it to be idle */
 	uint64_t tenant, share; /* owner and share of the options or the spec */
 	double part;		/* of its tenant's share */
 	uint32_t weight;	/* as its control group has it */

@@ -121,7 +121,8 @@ static void release_owner(struct jsl_runner__vm *vm)
 	if (vm->owner.ops->on_release != NULL)
 		vm->owner.ops->on_release(vm->owner.arg);
 	event_del(&vm->owner.deadline);
-	jsl_runner__vm_hold_stdout(vm, false);
+	jsl_runner__vm_hold(vm, JSL_STDOUT, false);
+	jsl_runner__vm_hold(vm, JSL_STDERR, false);
 }
 
 void jsl_runner__vm_set_owner(struct jsl_runner__vm *vm,
@@ -371,13 +372,15 @@ static bool after_read(struct jsl_runner__stream *s, const char *data, ssize_t n
 	return s->fd >= 0 && n == OUTPUT_READ_MAX;
 }
 
-void jsl_runner__vm_hold_stdout(struct jsl_runner__vm *vm, bool held)
+void jsl_runner__vm_hold(struct jsl_runner__vm *vm, enum jsl_stdio stream, bool held)
 {
+	struct jsl_runner__stream *s = stream == JSL_STDOUT ? &vm->out : &vm->err;
+
 	held = held && vm->control >= 0;
-	if (held == vm->owner.holds_stdout || vm->out.fd < 0)
+	if (held == vm->owner.holds[stream] || s->fd < 0)
 		return;
-	vm->owner.holds_stdout = held;
-	(void)(held ? event_del(&vm->out.ev) : event_add(&vm->out.ev, NULL));
+	vm->owner.holds[stream] = held;
+	(void)(held ? event_del(&s->ev) : event_add(&s->ev, NULL));
 }
 
 void jsl_runner__vm_quarantine(struct jsl_runner__vm *vm, bool on)
@@ -400,7 +403,8 @@ static void read_stdout(struct jsl_runner__stream *s)
 	bool more = s->fd >= 0;
 
 	for (int i = 0;
-	     more && !s->vm->owner.holds_stdout && i < PIPE_BYTES / OUTPUT_READ_MAX; i++)
+	     more && !s->vm->owner.holds[JSL_STDOUT] && i < PIPE_BYTES / OUTPUT_READ_MAX;
+	     i++)
 		more = after_read(s, data, read(s->fd, data, sizeof(data)));
 }
 
@@ -503,7 +507,8 @@ static void close_control(struct jsl_runner__vm *vm)
 		return;
 	event_del(&vm->control_ev);
 	jsl_io_close(&vm->control);
-	jsl_runner__vm_hold_stdout(vm, false);
+	jsl_runner__vm_hold(vm, JSL_STDOUT, false);
+	jsl_runner__vm_hold(vm, JSL_STDERR, false);
 }
 
 /** The ancillary data of a message of jsl-box. */

@@ -87,7 +87,7 @@ struct jsl_runner__vm_owner {
 	uint64_t since_us; /* when it took the JVM, or last called _vm_go() */
 	struct event deadline;
 	enum jsl_runner__stop deadline_reason;
-	bool holds_stdout;
+	bool holds[JSL_STREAMS];
 };
 
 /** The state only moves forward. */
@@ -229,8 +229,8 @@ void jsl_runner__vm_close_input(struct jsl_runner__vm *vm);
 /** Count the bytes of its input that the JVM has not read. */
 size_t jsl_runner__vm_unread(const struct jsl_runner__vm *vm);
 
-/** Stop reading its stdout, or resume. A box that has ended is always read. */
-void jsl_runner__vm_hold_stdout(struct jsl_runner__vm *vm, bool held);
+/** Stop reading its @stream, or resume. A box that has ended is always read. */
+void jsl_runner__vm_hold(struct jsl_runner__vm *vm, enum jsl_stdio stream, bool held);
 
 /**
  * Stop reading its frames and output while it may lack pages (W23), or resume. If the JVM

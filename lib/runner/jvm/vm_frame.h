@@ -223,6 +223,8 @@ enum jsl_runner__tag {
 	JSL_TAG_CANDIDATE = 93, /* empty: see jsl_instance_opts.is_candidate */
 	JSL_TAG_VOLUME = 94,	/* its path below the working directory */
 	JSL_TAG_SETTLES = 95,	/* empty: a server is ready when its start has ended */
+	JSL_TAG_PORTLESS = 110, /* empty: a background service that takes no calls */
+	JSL_TAG_COMMAND = 111,	/* the class to run once, or empty for the usual one */
 };
 
 enum jsl_runner__call_flag {

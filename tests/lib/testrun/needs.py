@@ -32,6 +32,8 @@ NEEDS: dict[str, dict[str, str]] = {
     "nginx": {"nginx": "nginx"},
     "npm": {"npm": "npm"},
     "postgresql": {"postgresql": "/usr/lib/postgresql/*/bin/initdb"},
+    "rabbitmq": {"python3-pika": "/usr/lib/python3/dist-packages/pika",
+                 "rabbitmq-server": "/usr/lib/rabbitmq/bin/rabbitmq-server"},
     "restic": {"restic": "restic"},
     "spin": {"spin": "spin"},
     "strace": {"strace": "strace"},

@@ -31,8 +31,8 @@ public final class NoHandler extends Exception {
 	 * @param name the class that the function names, or null
 	 * @param method the declaration of the missing method
 	 */
-	public static NoHandler noServer(String name, String method) {
-		return new NoHandler("A server needs the method " + method + (name == null
+	public static NoHandler noMain(String kind, String name, String method) {
+		return new NoHandler("A " + kind + " needs the method " + method + (name == null
 			? ", and the sources have none"
 			: ", and " + Traces.clip(name, NAME_MAX) + " is no class with it"), false);
 	}

@@ -26,6 +26,8 @@ public final class Deployment {
 	public String probeTarget; /* null: a server is ready when its port is open */
 	public boolean isCandidate; /* the start tests a new deployment */
 	public boolean settles; /* without a health path, a server's start must end first (V4) */
+	public boolean isPortless; /* a background service that takes no calls (W29) */
+	public String command; /* its class, or "" for the usual one; null: it is no command (W30) */
 	public int healthPort; /* 0: the server's port */
 	public boolean hasRemoteClients; /* false: a server sees every call as local */
 
@@ -65,6 +67,12 @@ public final class Deployment {
 			break;
 		case Frame.SETTLES:
 			settles = true;
+			break;
+		case Frame.PORTLESS:
+			isPortless = true;
+			break;
+		case Frame.COMMAND:
+			command = new String(value, StandardCharsets.UTF_8);
 			break;
 		case Frame.HEALTH_PORT:
 			healthPort = Frame.u32(value);

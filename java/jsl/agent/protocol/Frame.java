@@ -140,6 +140,8 @@ public final class Frame {
 	static final int CANDIDATE = 93; /* empty: the start tests a new deployment */
 	public static final int VOLUME = 94; /* its path below the working directory */
 	static final int SETTLES = 95; /* empty: a server is ready only when its start has ended */
+	static final int PORTLESS = 110; /* empty: a background service that takes no calls */
+	static final int COMMAND = 111; /* the class to run once, or empty for the usual one */
 
 	/* flags of CALL */
 	public static final int CALL_MAY_STREAM = 1; /* event streams and large responses */

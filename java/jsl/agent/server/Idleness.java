@@ -58,6 +58,14 @@ final class Idleness {
 		return !Sockets.hasOpenConnection();
 	}
 
+	/** True if another thread is running Java code. */
+	static boolean isComputing() {
+		for (StackTraceElement[] stack : Thread.getAllStackTraces().values())
+			if (stack.length > 0 && !stack[0].isNativeMethod())
+				return true;
+		return false;
+	}
+
 	private static boolean isAtWork(Thread thread, StackTraceElement top) {
 		String method = top.getMethodName();
 

@@ -29,6 +29,9 @@ public final class Readiness {
 	private static final int POLLS_PER_PROBE = 10; /* the server may log each failed probe */
 	private static final long SURVIVAL_NS = 2_000_000_000;
 	private static final int REST_SAMPLES = 3;
+	private static final long CALM_SAMPLE_NS = 100_000_000;
+	private static final int CALM_SAMPLES = 30;
+	private static final int CALM_BUSY_MAX = 3; /* of these samples */
 	private static final int DEFAULT_START_MS = 60_000;
 	private static final int NOT_FOUND = 404;
 
@@ -42,6 +45,7 @@ public final class Readiness {
 	private final boolean settles;
 	private final long startByNs;
 	private final long beganNs = System.nanoTime();
+	private volatile boolean hasMainReturned;
 	private Probe healthProbe; /* null: no health path, or the port is not open yet */
 	private HealthCheck healthCheck; /* null: none is running */
 
@@ -75,6 +79,27 @@ public final class Readiness {
 		if (settles && healthProbe == null)
 			awaitRest();
 		return address;
+	}
+
+	/**
+	 * Without a port, a start has ended when main() has returned or the service hardly computes.
+	 * The service then has to live for three seconds. A loop in main() with a backlog never calms
+	 * down, so the wait ends before the startup timeout.
+	 */
+	void awaitCalm() {
+		long endNs = beganNs + (startByNs - beganNs) * 3 / 4;
+		int samples = 0;
+		int busy = 0;
+
+		while (samples++ < CALM_SAMPLES && endNs - System.nanoTime() > 0) {
+			Threads.pause(CALM_SAMPLE_NS);
+			if (!hasMainReturned && Idleness.isComputing() && ++busy > CALM_BUSY_MAX)
+				samples = busy = 0;
+		}
+	}
+
+	void mainReturned() {
+		hasMainReturned = true;
 	}
 
 	/** Keep checking the health path of the ready server, if it has one. */

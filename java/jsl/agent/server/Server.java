@@ -15,7 +15,8 @@ import jsl.agent.protocol.FrameWriter;
 /**
  * A program that serves HTTP on $PORT (W13). Its main() runs as that of any program. The thread
  * here waits until the server is ready, and then passes the calls on. The agent's threads are
- * daemons, so the JVM ends with the last thread of the program.
+ * daemons, so the JVM ends with the last thread of the program. A background service without a
+ * port (W29) is a server that never gets a call.
  */
 public final class Server extends Thread implements Launch.Watcher {
 	private static final String[] PORT_VARIABLES =
@@ -31,7 +32,7 @@ public final class Server extends Thread implements Launch.Watcher {
 		/** True if the runner has stopped waiting for a response to the probe. */
 		boolean countsAsReady() throws IOException;
 
-		/** The server is ready: pass the calls to @client. It never returns. */
+		/** The server is ready: pass the calls to @client (null: none come). It never returns. */
 		void serve(ServerClient client, Readiness readiness) throws IOException;
 
 		/** The server cannot go on because of @thrown. It never returns. */
@@ -54,6 +55,10 @@ public final class Server extends Thread implements Launch.Watcher {
 	}
 
 	public void setVariables() throws Throwable {
+		setVariables(port, deployment);
+	}
+
+	public static void setVariables(int port, Deployment deployment) throws Throwable {
 		Map<String, String> variables = new HashMap<>();
 
 		for (String name : PORT_VARIABLES)
@@ -66,7 +71,8 @@ public final class Server extends Thread implements Launch.Watcher {
 	@Override
 	public void entering(Entry entry) throws IOException {
 		host.enter();
-		readiness.begin();
+		if (!deployment.isPortless)
+			readiness.begin();
 		start();
 	}
 
@@ -85,10 +91,19 @@ public final class Server extends Thread implements Launch.Watcher {
 	@Override
 	public void run() {
 		try {
-			host.serve(new ServerClient(readiness.await(), host, deployment), readiness);
+			if (deployment.isPortless) {
+				readiness.awaitCalm();
+				host.serve(null, readiness);
+			} else {
+				host.serve(new ServerClient(readiness.await(), host, deployment), readiness);
+			}
 		} catch (Throwable e) {
 			host.end(e);
 		}
+	}
+
+	public void mainReturned() {
+		readiness.mainReturned();
 	}
 
 	/** Threads of a server that is half started must not keep it alive. */

@@ -79,6 +79,8 @@ static const struct row {
 	 .help = "send a request header"},
 	{CLIENT_CALL, "include", FLAG, .letter = 'i',
 	 .help = "also print the status and headers of the response"},
+	{CLIENT_EXEC, "timeout", SECONDS, "TIME", .field = "timeout_ms", .usual = "1h",
+	 .help = "stop the command after this time, such as 90s or 4h"},
 	{CLIENT_LOG, "since", TEXT, "TIME",
 	 .help = "only lines since 10m, 2h, 1d or 2026-12-18T14:30Z"},
 	{CLIENT_LOG, "tail", WHOLE, "N", .help = "only the newest N lines, up to 1000", .letter = 'n'},

@@ -48,6 +48,8 @@
 #define CLIENT_WATCH		  (UINT64_C(1) << 36)
 #define CLIENT_SAVE		  (UINT64_C(1) << 38)
 #define CLIENT_CALL		  (UINT64_C(1) << 40)
+#define CLIENT_MAIN		  (UINT64_C(1) << 50)
+#define CLIENT_EXEC		  (UINT64_C(1) << 51)
 
 /** The command line. The words are borrowed from main(). */
 struct client_line {

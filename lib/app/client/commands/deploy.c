@@ -328,11 +328,11 @@ int client_update(const struct client *c, const struct client_line *line)
 /* ---- deploy ---- */
 
 /* A script is never asked. */
-static bool confirm_end_of_server(const char *name)
+static bool confirm_end_of(const char *field, const char *kind, const char *name)
 {
 	if (!client_is_interactive())
 		return true;
-	client_complain("without --server, %s will no longer run as a server", name);
+	client_complain("without --%s, %s will no longer run as a %s", field, name, kind);
 	return client_confirm("Deploy anyway?");
 }
 
@@ -366,11 +366,17 @@ static bool is_confirmed(const struct client *c, const struct replacement *repla
 	bool ends_server = json_is_true(json_object_get(replaced, "server")) &&
 			   !has(fields, "server") && !has(fields, "handler") &&
 			   !has(resolved->file.json, "server");
+	bool ends_service = json_is_true(json_object_get(replaced, "background")) &&
+			    !has(fields, "background") && !has(fields, "handler") &&
+			    !has(resolved->file.json, "background");
 
 	if (uses_project_file(replacement) &&
 	    !client_consent_to_project(c, resolved, replacement->before, fields))
 		return false;
-	return !ends_server || confirm_end_of_server(resolved->line.words[1]);
+	if (ends_server)
+		return confirm_end_of("server", "server", resolved->line.words[1]);
+	return !ends_service || confirm_end_of("background", "background service",
+					       resolved->line.words[1]);
 }
 
 static int replace_version(const struct client *c, const struct client_resolved *resolved,

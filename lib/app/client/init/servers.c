@@ -30,8 +30,9 @@ char *client_url_join(const char *outer, const char *inner)
 bool client_plan_server(struct client_plan *p, bool has_server, const char *root)
 {
 	const json_t *chosen = json_object_get(p->chosen, "server");
+	bool is_background = json_is_true(json_object_get(p->chosen, "background"));
 
-	if (chosen == NULL && !has_server)
+	if (chosen == NULL && !has_server && !is_background)
 		client_plan_note(
 			p,
 			"init found no web server, so the project runs as a program; "
@@ -40,7 +41,8 @@ bool client_plan_server(struct client_plan *p, bool has_server, const char *root
 		return false;
 	json_object_set_new(p->fields, "server", json_true());
 	json_object_set_new(p->fields, "stream", json_true());
-	json_object_set_new(p->fields, "hibernate", json_true());
+	if (!is_background)
+		json_object_set_new(p->fields, "hibernate", json_true());
 	client_plan_set(p, "access", "public");
 	if (*root != '\0')
 		client_plan_note(p,

@@ -43,12 +43,13 @@ static json_t *url_of_host(const struct client *c, const char *host)
 json_t *client_function_urls(const struct client *c, const json_t *function)
 {
 	const char *path = client_string(function, "path", NULL);
+	const char *kind = client_string(function, "kind", "program");
 	const json_t *domains = json_object_get(function, "domains");
 	size_t len = strlen(c->gateway);
 	json_t *urls = json_array();
 
-	if (path == NULL ||
-	    strcmp(client_string(function, "kind", "program"), "program") == 0)
+	if (path == NULL || strcmp(kind, "program") == 0 ||
+	    strcmp(kind, "background") == 0)
 		return urls;
 	while (len > 0 && c->gateway[len - 1] == '/')
 		len--;
@@ -219,6 +220,8 @@ static int print_failed_start(const struct client_rollout *rollout, const json_t
 {
 	const char *name = rollout->name;
 	const char *detail = client_string(problem, "detail", "");
+	/* V8. The output of the start then names the copy from before. */
+	bool keeps_writes = strstr(detail, "volume keeps") != NULL;
 	const json_t *job = json_object_get(problem, "job");
 
 	client_rollout_print_failure(rollout, job, project);
@@ -230,7 +233,8 @@ static int print_failed_start(const struct client_rollout *rollout, const json_t
 	if (strstr(detail, "--force") == NULL)
 		detail = "the function does not start, so nothing was stored";
 	client_complain("%s: %s", name, detail);
-	print_fate_of_volume(rollout->client, name);
+	if (!keeps_writes)
+		print_fate_of_volume(rollout->client, name);
 	return EXIT_FAILURE;
 }
 

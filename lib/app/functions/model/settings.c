@@ -14,6 +14,7 @@ struct jsl_version_settings jsl_version_settings_of(const Store__Endpoint *e)
 		.revision = e->revision,
 		.hard_revision = e->has_hard_revision ? e->hard_revision : e->revision,
 		.server = e->server,
+		.background = e->background,
 		.current = jsl_store_is_current(e),
 		.rollout = e->rollout,
 		.owner = e->owner,

@@ -18,7 +18,7 @@ struct jsl_version_settings {
 	/* W9: when the revision grows, new instances replace the running ones. If the
 	 * hard revision changes too, the running ones stop without waiting for that. */
 	uint64_t revision, hard_revision;
-	bool server;
+	bool server, background;
 	bool current;	  /* the newest version, or one with an alias */
 	uint64_t rollout; /* the candidate that its last commit has named, or 0 (W14) */
 

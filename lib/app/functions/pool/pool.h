@@ -185,6 +185,7 @@ enum jsl_pool_instance_state {
 	JSL_POOL_IS_SLEEPING, /* it has an image */
 	JSL_POOL_IS_FROZEN,   /* it has no image, and keeps its memory */
 	JSL_POOL_IS_WAKING,
+	JSL_POOL_IS_COMMAND,
 };
 
 struct jsl_pool_instance_info {
@@ -308,6 +309,26 @@ bool jsl_pool_adopt(struct jsl_pool *p, uint64_t now_us, uint64_t candidate,
 void jsl_pool_orphan_candidates(struct jsl_pool *p, uint64_t now_us);
 /** The catalog has all commits of earlier leaders, so their candidates end. */
 void jsl_pool_abort_orphans(struct jsl_pool *p);
+
+/* ---- commands (W30) ---- */
+
+/** A command is a version of its own too, which starts one instance and then is gone. */
+static inline uint64_t jsl_pool_command_number(uint64_t serial)
+{
+	return serial | UINT64_C(1) << 62;
+}
+
+static inline bool jsl_pool_is_command(uint64_t number)
+{
+	return number >> 62 == 1;
+}
+
+/**
+ * Add a command, whose code is here. @s are the settings of its function, with a number
+ * from jsl_pool_command_number(). jsl_pool_abort() ends it early. Returns 0; -ENOMEM.
+ */
+int jsl_pool_command(struct jsl_pool *p, uint64_t now_us,
+		     const struct jsl_version_settings *s);
 
 /* ---- calls ---- */
 

@@ -165,6 +165,7 @@ static const struct refusal {
 	[STORE__CODE__DOES_NOT_START] = {422, "does_not_start"},
 	[STORE__CODE__SUPERSEDED] = {409, "superseded"},
 	[STORE__CODE__NO_ROLLOUT] = {503, "upgrading"},
+	[STORE__CODE__NO_WORKER] = {503, "unavailable"},
 	[STORE__CODE__VOLUME_CONFLICT] = {409, "volume_conflict"},
 	[STORE__CODE__VOLUME_UNAVAILABLE] = {503, "volume_unavailable"},
 };

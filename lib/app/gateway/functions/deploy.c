@@ -254,8 +254,8 @@ static const struct jsl_run_kind *first_run(const struct jsl_gateway *g,
 	    !jsl_plan_has_support(request) && request->function == NULL)
 		return &opening;
 	if (jsl_plan_may_be_handler(request) || may_inherit_handler(g, request) ||
-	    request->server || request->has_archive || jsl_plan_has_jars(request) ||
-	    jsl_plan_application_field(request) != NULL)
+	    request->server || request->background || request->has_archive ||
+	    jsl_plan_has_jars(request) || jsl_plan_application_field(request) != NULL)
 		return &search;
 	/* The source of another function has been compiled, but only by its own JDK. */
 	if (request->sources == NULL && !jsl_plan_has_hidden_code(request) &&
@@ -270,8 +270,8 @@ static bool affects_code(const Store__Request *request)
 	return jsl_plan_has_code(request) || request->jars != NULL ||
 	       request->support != NULL || request->checker != NULL ||
 	       request->main != NULL || request->handler != NULL || request->has_server ||
-	       request->has_junit || request->jdk != NULL || request->main_jar != NULL ||
-	       request->class_path != NULL;
+	       request->has_background || request->has_junit || request->jdk != NULL ||
+	       request->main_jar != NULL || request->class_path != NULL;
 }
 
 /* A run needs a source to open the jars. */
@@ -298,6 +298,11 @@ static bool check_entry(struct jsl_reader *r, const Store__Request *request)
 		return jsl_reader_refuse(r, 400,
 					 "handler cannot be given together with server; "
 					 "name the class of a server with main");
+	if (request->handler != NULL && request->background)
+		return jsl_reader_refuse(
+			r, 400,
+			"handler cannot be given together with background; "
+			"name the class of a service with main");
 	return true;
 }
 

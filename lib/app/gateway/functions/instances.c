@@ -107,6 +107,7 @@ static const char *state_str(Functions__Instance__State state)
 	case FUNCTIONS__INSTANCE__STATE__SLEEPING: return "sleeping";
 	case FUNCTIONS__INSTANCE__STATE__FROZEN: return "frozen";
 	case FUNCTIONS__INSTANCE__STATE__WAKING: return "waking";
+	case FUNCTIONS__INSTANCE__STATE__COMMAND: return "command";
 	default: return "unknown";
 	}
 }

@@ -70,8 +70,9 @@ static void refuse_unknown(struct jsl_exchange *x, const char *what)
 	}
 }
 
-const Store__Endpoint *jsl_named_function_if_owner(struct jsl_exchange *x,
-						   struct jsl_reader *r, const char *what)
+const Store__Endpoint *jsl_named_function_for_owner(struct jsl_exchange *x,
+						    struct jsl_reader *r,
+						    const char *verb, const char *what)
 {
 	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
 	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, &x->qualifier);
@@ -81,8 +82,8 @@ const Store__Endpoint *jsl_named_function_if_owner(struct jsl_exchange *x,
 		return NULL;
 	}
 	if (jsl_http_key(x->req) != NULL && (key == NULL || key->number != e->owner)) {
-		jsl_reader_refuse(r, 403, "only the owner of a function may read its %s",
-				  what);
+		jsl_reader_refuse(r, 403, "only the owner of a function may %s its %s",
+				  verb, what);
 		return NULL;
 	}
 	return e;

@@ -22,10 +22,18 @@ const Store__FunctionView *jsl_named_function_view(const struct jsl_exchange *x,
 
 /**
  * That version in the catalog (borrowed), if the client is its owner or an administrator.
- * Otherwise this refuses to show the function's @what, may end @x, and returns NULL.
+ * Otherwise this refuses to @verb the function's @what, may end @x, and returns NULL.
  */
-const Store__Endpoint *jsl_named_function_if_owner(struct jsl_exchange *x,
-						   struct jsl_reader *r,
-						   const char *what);
+const Store__Endpoint *jsl_named_function_for_owner(struct jsl_exchange *x,
+						    struct jsl_reader *r,
+						    const char *verb, const char *what);
+
+/** Likewise, for a client that wants to read @what. */
+static inline const Store__Endpoint *jsl_named_function_if_owner(struct jsl_exchange *x,
+								 struct jsl_reader *r,
+								 const char *what)
+{
+	return jsl_named_function_for_owner(x, r, "read", what);
+}
 
 #endif

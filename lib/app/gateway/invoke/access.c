@@ -57,6 +57,10 @@ static const struct jsl_http_pass superseded = JSL_HTTP_REFUSAL(
 	409, "volume_conflict",
 	"a function with a volume runs only its newest version; call it without a "
 	"version, or make this version the newest with jsl-client rollback");
+static const struct jsl_http_pass no_port = JSL_HTTP_REFUSAL(
+	400, "bad_request",
+	"this function is a background service that takes no calls; if it serves "
+	"HTTP, add server (--server)");
 static const struct jsl_http_pass unchecked_key =
 	JSL_HTTP_REFUSAL(503, "no_leader", "the key cannot be checked without a leader");
 static const struct jsl_http_pass unchecked = JSL_HTTP_REFUSAL(
@@ -154,6 +158,8 @@ static const struct jsl_http_pass *check_version(const struct jsl_gateway *g,
 
 	if (e != NULL && e->volume != NULL && jsl_catalog_find(catalog, e->name, 0) != e)
 		return &superseded;
+	if (e != NULL && e->background && !e->server)
+		return &no_port;
 	return NULL;
 }
 

@@ -100,8 +100,8 @@ static json_t *piece_json(const struct jsl_events *e, struct jsl_bytes piece)
 	return json_pack("{s:o}", "base64", jsl_json_base64(piece));
 }
 
-static void add_pieces(struct jsl_batch *b, enum jsl_stdio stream, const uint8_t *data,
-		       size_t len)
+void jsl_batch_add_output(struct jsl_batch *b, enum jsl_stdio stream, const uint8_t *data,
+			  size_t len)
 {
 	while (len > 0) {
 		struct jsl_bytes piece = front(data, len, PIECE_MAX);
@@ -128,7 +128,7 @@ static void add_live(struct jsl_batch *b, enum jsl_stdio stream, struct jsl_byte
 	memcpy(all, o->held, o->n_held);
 	memcpy(all + o->n_held, news.data, news.len);
 	whole = jsl_utf8_whole((struct jsl_bytes){all, len});
-	add_pieces(b, stream, all, whole);
+	jsl_batch_add_output(b, stream, all, whole);
 	o->n_held = len - whole;
 	memcpy(o->held, all + whole, o->n_held);
 }
@@ -152,5 +152,5 @@ void jsl_batch_add_rest(struct jsl_batch *b, const struct jsl_result *result)
 	turns.read[JSL_STDOUT] = b->events->outputs[JSL_STDOUT].sent;
 	turns.read[JSL_STDERR] = b->events->outputs[JSL_STDERR].sent;
 	while (jsl_turns_next(&turns, &stream, &turn))
-		add_pieces(b, stream, turn.data, turn.len);
+		jsl_batch_add_output(b, stream, turn.data, turn.len);
 }

@@ -66,6 +66,10 @@ struct jsl_batch jsl_batch_begin(struct jsl_events *e);
 /** Add the event @name. Takes @data; NULL is a failure. */
 void jsl_batch_add(struct jsl_batch *b, const char *name, json_t *data);
 
+/** Add the next @len bytes of @stream. */
+void jsl_batch_add_output(struct jsl_batch *b, enum jsl_stdio stream, const uint8_t *data,
+			  size_t len);
+
 /** Add the output @news, which continues the cursor. */
 void jsl_batch_add_news(struct jsl_batch *b, const Store__Output *news);
 

@@ -266,12 +266,22 @@ static json_t *problems_json(const Store__FunctionView *view)
 	return array;
 }
 
+static const char *kind_str(const Store__Endpoint *e)
+{
+	if (e->server)
+		return "server";
+	if (e->background)
+		return "background";
+	return e->kind == STORE__ENDPOINT__KIND__HANDLER ? "handler" : "program";
+}
+
 json_t *jsl_render_function(const Store__FunctionView *view)
 {
 	/* A leader of 0.2 sends no endpoint. Its functions have the defaults. */
 	static const Store__Endpoint program = STORE__ENDPOINT__INIT;
 	const Store__Endpoint *e = view->endpoint != NULL ? view->endpoint : &program;
-	bool is_handler = e->kind == STORE__ENDPOINT__KIND__HANDLER && !e->server;
+	bool is_handler =
+		e->kind == STORE__ENDPOINT__KIND__HANDLER && !e->server && !e->background;
 	json_t *o = json_object();
 
 	jsl_json_set(&o, "name", jsl_json_text(view->version->name));
@@ -279,10 +289,8 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	jsl_json_set(&o, "created", jsl_render_time(view->version->created));
 	jsl_json_set(&o, "key", text_or_null(view->key_name));
 	set_if(&o, "key_deleted", view->key_deleted);
-	jsl_json_set(&o, "kind",
-		     json_string(e->server    ? "server"
-				 : is_handler ? "handler"
-					      : "program"));
+	jsl_json_set(&o, "kind", json_string(kind_str(e)));
+	set_if(&o, "background", e->background);
 	jsl_json_set(&o, "access", jsl_fields_word_json("access", e->access));
 	jsl_json_set(&o, "private", json_boolean(e->is_private));
 	set_if(&o, "task", view->is_assignment);
@@ -301,7 +309,7 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	}
 	if (is_handler)
 		set_handler(&o, view);
-	if (is_handler || e->server)
+	if (is_handler || e->server || e->background)
 		jsl_fields_add_json(&o, jsl_fields_endpoint, &e->base);
 	if (view->n_problems > 0)
 		jsl_json_set(&o, "problems", problems_json(view));

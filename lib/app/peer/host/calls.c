@@ -267,6 +267,7 @@ void host_cancel(struct host *h, uint64_t id)
 
 	if (node == NULL) {
 		jsl_logs_cancel(h->logs, id);
+		host__cancel_command(h, id);
 		if (h->volumes != NULL)
 			peer_volumes_cancel(h->volumes, id);
 		return;

@@ -181,6 +181,9 @@ void host_take(struct host *h, const struct jsl_node_request *request)
 	case JSL_MESSAGE_THREADS:
 		host__dump_threads(h, request->id, query_of(request->data));
 		return;
+	case JSL_MESSAGE_COMMAND:
+		host__take_command(h, request->id, query_of(request->data));
+		return;
 	case JSL_MESSAGE_VOLUME:
 		if (h->volumes == NULL)
 			break;
@@ -262,6 +265,7 @@ struct host *host_new(struct daemon_node *owner, struct jsl_store *store)
 	jsl_map_init(&h->handovers, 0);
 	jsl_map_init(&h->versions, 0);
 	jsl_list_init(&h->instances);
+	jsl_list_init(&h->commands);
 	jsl_list_init(&h->dump_requests);
 	host__observe(h);
 	make_cores(h);
@@ -299,6 +303,7 @@ void host_free(struct host *h)
 	host__end_restore(h);
 	host__close_memos(h);
 	host__free_instances(h);
+	host__free_commands(h);
 	peer_volumes_free(h->volumes);
 	host__free_dump_requests(h);
 	diagnosis_deinit(&h->diagnosis);

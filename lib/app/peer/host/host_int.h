@@ -63,6 +63,7 @@ struct host_version {
 	char *message, *detail;
 	bool lacks_volume;
 
+	uint64_t origin; /* of a command: the number of the version whose code it runs */
 	/* Only a candidate has these (W14). */
 	uint64_t rollout;
 	struct jsl_blob *failure; /* the encoded result of its first failed start */
@@ -89,6 +90,7 @@ struct host_instance {
 	struct host_version *version;
 	struct jsl_pool_instance *pooled;
 	struct jsl_instance *jvm;
+	struct host_command *command; /* that it runs, or NULL */
 	struct jsl_function_log *log; /* NULL: its lines go to `held` */
 	struct jsl_logs_tail held;
 	uint64_t id, started_us;
@@ -138,7 +140,8 @@ struct host {
 
 	struct jsl_map calls; /* by the id of their request */
 	struct jsl_map versions;
-	struct jsl_list instances;
+	struct jsl_list instances, commands;
+	uint64_t last_command; /* a serial number */
 	struct jsl_list dump_requests;
 	struct jsl_order abandoned_tallies; /* by the number of their version */
 
@@ -188,7 +191,8 @@ static inline bool host__is_other_worker(const struct host *h,
 static inline struct jsl_arbiter_revision host_revision_of(const struct host_instance *i)
 {
 	return (struct jsl_arbiter_revision){
-		.number = i->version->settings.number,
+		.number = i->command != NULL ? i->version->origin
+					     : i->version->settings.number,
 		.revision = jsl_pool_instance_info(i->pooled).revision};
 }
 
@@ -230,6 +234,26 @@ void host__candidate_failed(const struct host_instance *i, const struct jsl_resu
 /** Tell the leader that this worker cannot take part in @rollout. */
 void host__decline(struct host *h, uint64_t rollout, const char *why);
 
+/* commands.c */
+/** Run the CommandRequest @query. The reply follows when the command starts. */
+void host__take_command(struct host *h, uint64_t request_id, struct jsl_bytes query);
+/** The request @request_id was cancelled. It may be any request. */
+void host__cancel_command(const struct host *h, uint64_t request_id);
+/** True if a command has @volume or waits for it, and is not stopping. */
+bool host__has_command(const struct host *h, uint64_t volume);
+/** Set i->command if the new instance @i runs one. */
+void host__attach_command(struct host_instance *i);
+/** Give @spec the class and the arguments of @c, which it borrows. */
+void host__command_spec(const struct host_command *c, struct jsl_spec *spec);
+void host__command_output(struct host_command *c, enum jsl_instance_stream stream,
+			  struct jsl_bytes bytes);
+/** The program has exited with @result, which no later event changes. */
+void host__command_exited(struct host_command *c, const struct jsl_result *result);
+/** Its instance is about to be freed. @why counts only if the command has no result yet.
+ */
+void host__command_ended(struct host_command *c, const struct jsl_result *why);
+void host__free_commands(struct host *h);
+
 /* inspect.c */
 /** The reply to INSTANCES (given), or NULL. */
 struct jsl_blob *host__list_instances(const struct host *h, struct jsl_bytes query);
@@ -248,6 +272,8 @@ void host__free_handovers(struct host *h);
 void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__cut(const struct jsl_pool_action *a);
 void host__stop(const struct jsl_pool_action *a);
+/** The JVM of @i has ended for @why. This frees @i; the caller takes the actions. */
+void host__end(struct host_instance *i, uint64_t now_us, const struct jsl_result *why);
 /** Tell the pool the memory and the CPU time of each instance. */
 void host__measure(struct host *h, uint64_t now_us);
 void host__free_instances(struct host *h);
@@ -336,6 +362,9 @@ void host__observe(struct host *h);
 void host__introduce(struct host *h, uint64_t now_us, uint64_t number);
 /** Describe all versions that the pool has or that have a minimum. */
 void host__survey(struct host *h, uint64_t now_us);
+/** Add the command @number, with the settings of @e and its @code. Returns 0; -ENOMEM. */
+int host__load_command(struct host *h, uint64_t number, const Store__Endpoint *e,
+		       struct jsl_blob *code);
 void host__forget(struct host *h, uint64_t number);
 /** The reply to COUNTS (given), or NULL. */
 struct jsl_blob *host__counts(struct host *h, struct jsl_bytes query);

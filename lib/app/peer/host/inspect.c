@@ -69,6 +69,7 @@ static Functions__Instance describe(const struct host_instance *i, uint64_t now_
 		[JSL_POOL_IS_SLEEPING] = FUNCTIONS__INSTANCE__STATE__SLEEPING,
 		[JSL_POOL_IS_FROZEN] = FUNCTIONS__INSTANCE__STATE__FROZEN,
 		[JSL_POOL_IS_WAKING] = FUNCTIONS__INSTANCE__STATE__WAKING,
+		[JSL_POOL_IS_COMMAND] = FUNCTIONS__INSTANCE__STATE__COMMAND,
 	};
 	struct jsl_pool_instance_info info = jsl_pool_instance_info(i->pooled);
 	Functions__Instance m = FUNCTIONS__INSTANCE__INIT;
@@ -102,7 +103,7 @@ static struct jsl_blob *pack_with_failures(const struct host *h,
 		uint64_t number = it->key.lo;
 
 		if (n == JSL_COUNT(of) || !selects_version(q, v) ||
-		    jsl_pool_is_candidate(number) ||
+		    jsl_pool_is_candidate(number) || jsl_pool_is_command(number) ||
 		    jsl_pool_version_info(h->pool, number).failed_starts == 0)
 			continue;
 		of[n] = &failures[n];
@@ -199,6 +200,7 @@ static const char *error_text(int err)
 	switch (err) {
 	case -EAGAIN: return "its JVM has not started yet; try again";
 	case -EBUSY: return "too many requests are waiting for its dump; try again";
+	case -ENOTSUP: return "it runs a command, which cannot be inspected";
 	case -ESHUTDOWN: return "its JVM has stopped";
 	case -EHOSTDOWN: return "it is sleeping or frozen; call the function to wake it";
 	case -ETIMEDOUT:

@@ -57,7 +57,10 @@ static void on_log(void *arg, enum jsl_instance_stream stream, const char *reque
 
 	if (is_candidate(i))
 		transcript_add(&i->transcript, stream, line);
-	host__log_output(i, stream, request_id, line);
+	if (i->command != NULL)
+		host__command_output(i->command, stream, line);
+	else
+		host__log_output(i, stream, request_id, line);
 }
 
 /* ---- health (W15) ---- */
@@ -204,13 +207,25 @@ static void end(struct host_instance *i, uint64_t now_us, const struct jsl_resul
 		remember_failure(i->version, why);
 		i->version->lacks_volume = i->volume.is_refused;
 	}
-	if (why->status != JSL_STATUS_OK && is_candidate(i))
+	if (why->status != JSL_STATUS_OK && is_candidate(i)) {
+		peer_claim_fail(&i->volume.claim);
 		host__candidate_failed(i, why);
+	}
 	log_end(i, why);
 	if (!is_unable)
 		host__note_end(i, now_us, why->status);
 	jsl_pool_ended(i->host->pool, now_us, i->pooled,
 		       is_unable && (is_candidate(i) || !i->volume.is_refused));
+}
+
+static void end_command(const struct host_instance *i, uint64_t now_us,
+			const struct jsl_result *why)
+{
+	const struct jsl_result stop = {.status = JSL_STATUS_CANCELLED,
+					.message = stop_text(i, i->stop)};
+
+	host__command_ended(i->command, why->status == JSL_STATUS_OK ? &stop : why);
+	jsl_pool_ended(i->host->pool, now_us, i->pooled, false);
 }
 
 static void free_instance(struct host_instance *i)
@@ -224,6 +239,15 @@ static void free_instance(struct host_instance *i)
 	free(i);
 }
 
+void host__end(struct host_instance *i, uint64_t now_us, const struct jsl_result *why)
+{
+	if (i->command != NULL)
+		end_command(i, now_us, why);
+	else
+		end(i, now_us, why);
+	free_instance(i);
+}
+
 static void on_end(void *arg, const struct jsl_result *why)
 {
 	struct host_instance *i = arg;
@@ -232,8 +256,13 @@ static void on_end(void *arg, const struct jsl_result *why)
 				     .message = i->volume.why};
 	uint64_t now_us = jsl_now_us();
 
-	end(i, now_us, i->volume.is_refused ? &refusal : why);
-	free_instance(i);
+	if (i->command != NULL && why->exit_code >= 0 && !i->volume.is_refused) {
+		host__command_exited(i->command, why);
+		peer_claim_ready(&i->volume.claim);
+		if (i->volume.is_mounted)
+			return; /* V8: it ends with its admission */
+	}
+	host__end(i, now_us, i->volume.is_refused ? &refusal : why);
 	host__act(h, now_us);
 	host__schedule(h, h->diagnose_us);
 }
@@ -320,9 +349,12 @@ static void on_ready(void *arg)
 
 	i->ready = true;
 	jsl_spec_free(jsl_steal(&i->volume.spec));
-	peer_claim_ready(&i->volume.claim);
+	if (i->command == NULL)
+		peer_claim_ready(&i->volume.claim);
 	snprintf(text, sizeof(text), "%" PRIu64 " ms", (now_us - i->started_us) / 1000);
-	host__log_event(i, FUNCTIONS__STREAM__START, NULL, "the instance has started in ",
+	host__log_event(i, FUNCTIONS__STREAM__START, NULL,
+			i->command != NULL ? "a command has started in "
+					   : "the instance has started in ",
 			text, NULL);
 	jsl_pool_limit_streams(i->pooled, jsl_instance_max_streams(i->jvm));
 	sample_start(i, now_us);
@@ -341,7 +373,7 @@ static void set_callbacks(struct jsl_instance_opts *opts, struct host_instance *
 	opts->on_draining = on_draining;
 	opts->on_log = on_log;
 	opts->on_health = on_health;
-	opts->on_degraded = on_degraded;
+	opts->on_degraded = i->command == NULL ? on_degraded : NULL;
 	opts->on_asleep = on_asleep;
 	opts->on_awake = on_awake;
 	opts->on_end = on_end;
@@ -352,14 +384,19 @@ static int launch(struct host_instance *i)
 {
 	const struct host_version *v = i->version;
 	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
-	struct jsl_spec *spec;
+	struct jsl_spec *spec, own;
 	int r = jsl_spec_decode(&spec, jsl_blob_data(v->code), jsl_blob_len(v->code));
 
 	if (r < 0)
 		return r;
-	spec->limits = v->settings.limits;
-	spec->stack_mb = v->settings.stack_mb;
-	opts.spec = spec;
+	own = *spec;
+	own.limits = v->settings.limits;
+	own.stack_mb = v->settings.stack_mb;
+	if (i->command != NULL)
+		host__command_spec(i->command, &own);
+	opts.spec = &own;
+	opts.is_command = i->command != NULL;
+	opts.background = v->settings.background;
 	opts.concurrency = v->settings.concurrency;
 	opts.max_streams = v->settings.max_streams;
 	opts.start_ms = v->settings.start_ms;
@@ -397,6 +434,7 @@ void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *
 	host__log_init(i);
 	if (!is_candidate(i))
 		host__log_attach(i);
+	host__attach_command(i);
 	jsl_record_count(i->version->record)->starts += !is_candidate(i);
 	host__note_activity(h, now_us);
 	r = launch(i);
@@ -404,7 +442,6 @@ void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *
 		struct jsl_result why = {.status = JSL_STATUS_INTERNAL,
 					 .message = jsl_strerror(r)};
 
-		end(i, now_us, &why);
-		free_instance(i);
+		host__end(i, now_us, &why);
 	}
 }

@@ -272,6 +272,27 @@ static void on_complete(void *arg)
 	host__schedule(h, jsl_pool_deadline(h->pool));
 }
 
+/* ---- commands ---- */
+
+int host__load_command(struct host *h, uint64_t number, const Store__Endpoint *e,
+		       struct jsl_blob *code)
+{
+	struct jsl_version_settings settings;
+	struct host_version *v;
+
+	if (find_settings(h, e, &settings) < 0)
+		return -ENOMEM;
+	settings.number = number;
+	if (jsl_pool_command(h->pool, jsl_now_us(), &settings) < 0)
+		return -ENOMEM;
+	v = keep_version(h, e, &settings);
+	if (v == NULL)
+		return -ENOMEM;
+	keep_code(v, code);
+	v->origin = e->number;
+	return 0;
+}
+
 /* ---- from the catalog to the pool ---- */
 
 static bool is_handler(const Store__Endpoint *e)

@@ -30,7 +30,10 @@ static void on_admit(struct peer_claim *c)
 	struct host_instance *i = instance_of(c);
 
 	i->volume.is_admitted = true;
-	jsl_pool_admit(i->host->pool, i->pooled);
+	if (i->command != NULL) /* it has exited, and its changes now stay (V8) */
+		host__end(i, jsl_now_us(), &(struct jsl_result){.status = JSL_STATUS_OK});
+	else
+		jsl_pool_admit(i->host->pool, i->pooled);
 }
 
 /* Clients reconnect to an event stream or a WebSocket, so these do not delay the stop. */
@@ -62,8 +65,13 @@ static void on_refuse(struct peer_claim *c, const char *why)
 
 static void on_wait(struct peer_claim *c, const char *text)
 {
-	transcript_add(&instance_of(c)->transcript, JSL_INSTANCE_NOTE,
-		       (struct jsl_bytes){text, strlen(text)});
+	struct host_instance *i = instance_of(c);
+	const struct jsl_bytes line = {text, strlen(text)};
+
+	if (i->command != NULL)
+		host__command_output(i->command, JSL_INSTANCE_NOTE, line);
+	else
+		transcript_add(&i->transcript, JSL_INSTANCE_NOTE, line);
 }
 
 static void on_note(void *arg, uint64_t number, const char *text)
@@ -106,11 +114,16 @@ void host__claim_volume(void *instance)
 	struct peer_claim *c = &i->volume.claim;
 
 	c->core.is_candidate = jsl_pool_is_candidate(s->number);
+	c->core.flags = (i->command != NULL ? JSL_ARBITER_COMMAND : 0) |
+			(s->background ? JSL_ARBITER_BACKGROUND : 0);
 	c->core.revision = host_revision_of(i);
 	c->jvm = i->jvm;
 	c->size_mb = i->version->volume_mb;
 	jsl_pool_await_volume(i->host->pool, i->pooled);
-	if (!peer_volumes_claim(i->host->volumes, s->volume, c))
+	if (c->core.is_candidate && host__has_command(i->host, s->volume))
+		on_refuse(c,
+			  "a command is using the volume; try again when it has ended");
+	else if (!peer_volumes_claim(i->host->volumes, s->volume, c))
 		on_refuse(c, "the directory of the volume is missing on its worker");
 	host__act(i->host, jsl_now_us());
 }

@@ -151,6 +151,20 @@ static enum jsl_copy_role role_of(const struct peer_volume *v,
 								 : role;
 }
 
+const char *volume__explain_halt(const struct peer_volume *v,
+				 char ret_text[PEER_VOLUME_TEXT_MAX])
+{
+	snprintf(ret_text, PEER_VOLUME_TEXT_MAX,
+		 "a failed release may have changed the volume, so the service stays "
+		 "stopped. Deploy a version that suits the data, or return to the copy "
+		 "from before that release: `jsl-client volume %s %s",
+		 v->record->name,
+		 v->arbiter.view.takes_snapshots
+			 ? "snapshots` lists it as the newest one of the kind release"
+			 : "export FILE --data replaced` saves it for an import");
+	return ret_text;
+}
+
 const char *volume__obstacle_to_job(const struct peer_volume *v,
 				    const struct volume_job *job)
 {

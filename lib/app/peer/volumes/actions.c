@@ -16,6 +16,11 @@
 #define LOCK_POLL_US   UINT64_C(20000)
 #define FIRST_PAUSE_US UINT64_C(5000000) /* V3 */
 
+static const char *trial_str(unsigned flags)
+{
+	return (flags & JSL_ARBITER_COMMAND) != 0 ? "command" : "release";
+}
+
 /* ---- instances ---- */
 
 static int mount(const struct peer_volume *v, struct peer_claim *c, uint32_t dir)
@@ -51,13 +56,17 @@ static void grant(struct peer_volume *v, struct peer_claim *c, uint32_t dir)
 	v->all->callbacks->on_refuse(c, why);
 }
 
-static void refuse(const struct peer_volume *v, struct peer_claim *c)
+static void refuse(const struct peer_volume *v, const struct jsl_arbiter_action *a)
 {
+	struct peer_claim *c = volume_claim_of(a->claim);
 	char why[PEER_VOLUME_TEXT_MAX];
 
-	snprintf(why, sizeof(why),
-		 "a release needs a copy of the volume, which has failed: %s",
-		 v->task.message);
+	if (a->is_halted)
+		(void)volume__explain_halt(v, why);
+	else
+		snprintf(why, sizeof(why),
+			 "a %s needs a copy of the volume, which has failed: %s",
+			 trial_str(c->core.flags), v->task.message);
 	v->all->callbacks->on_refuse(c, v->obstacle[0] != '\0' ? v->obstacle : why);
 }
 
@@ -72,6 +81,8 @@ static void evict(const struct peer_volume *v, const struct jsl_arbiter_action *
 			c, v->step.kind == VOLUME_STEP_IMPORT
 				   ? "an import replaces the data of its volume"
 				   : "a restore replaces the data of its volume");
+	else if ((a->flags & JSL_ARBITER_COMMAND) != 0)
+		v->all->callbacks->on_evict(c, "a command needs its volume");
 	else
 		v->all->callbacks->on_evict(c, "a release needs its volume");
 }
@@ -127,17 +138,22 @@ static void poll_locks(struct peer_volume *v)
 
 static void save(struct peer_volume *v, const struct jsl_arbiter_action *a)
 {
+	bool replaces = a->state.dirs[JSL_ARBITER_REPLACED] !=
+			v->state.dirs[JSL_ARBITER_REPLACED];
+	const char *trial = trial_str(v->arbiter.trial);
+
 	volume__note_unsaved(v, a);
 	v->state = a->state;
 	v->writer.is_dirty = v->writer.is_awaited = true;
-	if (a->change == JSL_ARBITER_SWITCHED && !volume_is_arriving(v))
+	if (replaces && !volume_is_arriving(v))
 		v->replaced_ms = volume_now_ms();
 	if (a->change != JSL_ARBITER_UNDONE)
 		return;
 	v->discarded_ms = volume_now_ms();
 	volume__note(v,
-		     "a release has not finished, so the volume has its data from before "
-		     "that release again");
+		     "a %s has not finished, so the volume has its data from before "
+		     "that %s again",
+		     trial, trial);
 }
 
 /* ---- all actions ---- */
@@ -150,7 +166,7 @@ static void carry_out(struct peer_volume *v, uint64_t now_us,
 	case JSL_ARBITER_ADMIT:
 		v->all->callbacks->on_admit(volume_claim_of(a->claim));
 		break;
-	case JSL_ARBITER_REFUSE: refuse(v, volume_claim_of(a->claim)); break;
+	case JSL_ARBITER_REFUSE: refuse(v, a); break;
 	case JSL_ARBITER_EVICT: evict(v, a); break;
 	case JSL_ARBITER_PAUSE: pause_holder(v, volume_claim_of(a->claim), now_us); break;
 	case JSL_ARBITER_UNPAUSE:

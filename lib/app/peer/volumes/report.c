@@ -185,6 +185,14 @@ bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *v
 			 volume->id, volume->worker);
 		return true;
 	}
+	if (v->obstacle[0] == '\0' && jsl_arbiter_is_halted(&v->arbiter)) {
+		char why[PEER_VOLUME_TEXT_MAX];
+
+		p->code = JSL_FUNCTION_PROBLEM(CANNOT_START);
+		snprintf(p->text, sizeof(p->text), "cannot start: %.400s",
+			 volume__explain_halt(v, why));
+		return true;
+	}
 	if (v->is_full || v->obstacle[0] == '\0')
 		p->code = JSL_FUNCTION_PROBLEM(VOLUME_FULL);
 	p->prevents_starts = v->obstacle[0] != '\0';

@@ -18,10 +18,10 @@
 #define VERIFIED_PERCENT 5
 #define OTHERS		 "other" /* the second tag of the kinds that share a retention */
 
-enum kind { PERIODIC, RELEASE, MANUAL, REPLACED, MOVE, KINDS };
+enum kind { PERIODIC, RELEASE, MANUAL, REPLACED, MOVE, COMMAND, KINDS };
 
-static const char *const kind_names[KINDS] = {"periodic", "release", "manual", "replaced",
-					      "move"};
+static const char *const kind_names[KINDS] = {"periodic", "release", "manual",
+					      "replaced", "move",    "command"};
 
 static const struct jsl_volume_task_opts upkeeps[JSL_CHORES] = {
 	[JSL_CHORE_EXPIRE_PERIODIC] = {.tags = "periodic",
@@ -41,8 +41,13 @@ static enum jsl_chore expiry_of(enum kind kind)
 
 static enum kind kind_of_step(const struct peer_volume *v)
 {
+	if (v->step.source == JSL_ARBITER_REPLACED)
+		return REPLACED;
 	if (v->step.source != JSL_ARBITER_LIVE)
-		return v->step.source == JSL_ARBITER_REPLACED ? REPLACED : RELEASE;
+		return v->snapshots.origins[v->arbiter.state.dirs[v->step.source]]
+				       .is_command
+			       ? COMMAND
+			       : RELEASE;
 	if (v->step.is_periodic)
 		return PERIODIC;
 	return v->job.kind == VOLUME_JOB_DEPART ? MOVE : MANUAL;
@@ -135,6 +140,8 @@ void volume__note_unsaved(struct peer_volume *v, const struct jsl_arbiter_action
 	if (save->change == JSL_ARBITER_ARMED || save->change == JSL_ARBITER_SWITCHED) {
 		s->origins[dir].time_ms = volume_now_ms();
 		s->origins[dir].version = served_version(v);
+		s->origins[dir].is_command =
+			(v->arbiter.trial & JSL_ARBITER_COMMAND) != 0;
 	}
 	if (save->change == JSL_ARBITER_SWITCHED) {
 		s->has_exported_replaced = false;
@@ -142,7 +149,8 @@ void volume__note_unsaved(struct peer_volume *v, const struct jsl_arbiter_action
 	}
 	if (save->change == JSL_ARBITER_GIVEN_UP)
 		volume__note(v,
-			     "the data from before the last release gets no snapshot, "
+			     "the data from before the last release or command gets no "
+			     "snapshot, "
 			     "because its directory is needed before the upload is done");
 }
 

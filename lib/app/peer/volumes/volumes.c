@@ -74,6 +74,7 @@ static struct jsl_arbiter_state state_of(const Volume__File *file)
 		return state;
 	memcpy(state.dirs, file->dirs, sizeof(state.dirs));
 	state.has_undo = file->has_undo;
+	state.is_halted = file->is_halted;
 	state.unsaved = file->unsaved;
 	state.history = file->history;
 	state.served.number = file->served_number;
@@ -88,6 +89,7 @@ static void load_snapshots(struct peer_volume *v, const Volume__File *file)
 	for (size_t dir = 0; dir < JSL_ARBITER_ROLES; dir++) {
 		s->origins[dir].time_ms = file->origins[dir]->time;
 		s->origins[dir].version = file->origins[dir]->version;
+		s->origins[dir].is_command = file->origins[dir]->is_command;
 	}
 	s->agenda.due_ms = file->snapshot_due;
 	s->agenda.verified_ms = file->verified;
@@ -222,12 +224,13 @@ static void explain_wait(const struct peer_volume *v, struct peer_claim *c)
 {
 	if (v->arbiter.operation == JSL_ARBITER_EXPORT ||
 	    v->arbiter.operation == JSL_ARBITER_IMPORT)
-		v->all->callbacks->on_wait(c,
-					   "the release waits for an export, import or "
-					   "restore of the volume");
+		v->all->callbacks->on_wait(c, "the start waits for an export, import or "
+					      "restore of the volume");
 	else if (volume__used_bytes(v) >= SLOW_COPY_BYTES)
-		v->all->callbacks->on_wait(c, "the volume is copied first, so that a "
-					      "failed start can be undone");
+		v->all->callbacks->on_wait(
+			c, c->core.flags != 0 ? "the volume is copied first"
+					      : "the volume is copied first, so that a "
+						"failed start can be undone");
 }
 
 bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim *c)
@@ -239,7 +242,7 @@ bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim
 	c->volume = v;
 	jsl_list_push_back(&v->claims, &c->link);
 	jsl_arbiter_claim(&v->arbiter, &c->core);
-	if (c->core.is_candidate)
+	if (c->core.is_candidate || (c->core.flags & JSL_ARBITER_COMMAND) != 0)
 		explain_wait(v, c);
 	volumes__wake(all);
 	return true;
@@ -259,6 +262,15 @@ void peer_claim_adopt(struct peer_claim *c, struct jsl_arbiter_revision revision
 		return;
 	jsl_arbiter_adopt(&c->core, revision);
 	volumes__wake(c->volume->all);
+}
+
+void peer_claim_fail(struct peer_claim *c)
+{
+	const struct peer_volume *v = c->volume;
+	char text[PEER_VOLUME_TEXT_MAX];
+
+	if (v != NULL && v->arbiter.holder == &c->core && v->arbiter.state.is_halted)
+		v->all->callbacks->on_wait(c, volume__explain_halt(v, text));
 }
 
 void peer_claim_drop(struct peer_claim *c)

@@ -38,7 +38,7 @@ struct peer_volumes_callbacks {
 	/** The instance starts, but must take no call before on_admit. */
 	void (*on_grant)(struct peer_claim *c);
 	void (*on_admit)(struct peer_claim *c);
-	/** Stop the instance with its hooks, because a release or an import waits. */
+	/** Stop the instance with its hooks, for a release, a command or an import. */
 	void (*on_evict)(struct peer_claim *c, const char *why);
 	/** Stop the instance, because the volume cannot be used. Its start has failed. */
 	void (*on_refuse)(struct peer_claim *c, const char *why);
@@ -68,9 +68,11 @@ void peer_volumes_free(struct peer_volumes *all);
 
 /** Returns false if this worker does not have the volume @id. @all may be NULL. */
 bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim *c);
-/* The next three do nothing without a claim. */
+/* The next four do nothing without a claim. */
 void peer_claim_ready(struct peer_claim *c);
 void peer_claim_adopt(struct peer_claim *c, struct jsl_arbiter_revision revision);
+/** The candidate has failed. If its service stays stopped, on_wait gets the reason. */
+void peer_claim_fail(struct peer_claim *c);
 void peer_claim_drop(struct peer_claim *c);
 /** Call this regularly while there are instances, to enforce the sizes (V5). */
 void peer_volumes_sample(struct peer_volumes *all, uint64_t now_us);

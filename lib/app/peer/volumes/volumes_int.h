@@ -118,6 +118,7 @@ struct volume_snapshots {
 	struct jsl_agenda agenda;
 	struct {
 		uint64_t time_ms, version;
+		bool is_command;
 	} origins[JSL_ARBITER_ROLES]; /* of the unsaved directories, by their numbers */
 	char last_id[JSL_SNAPSHOT_ID_MIN + 1]; /* of the live data, or "" */
 	uint64_t last_ms;
@@ -220,6 +221,10 @@ static inline uint64_t volume_now_ms(void)
 }
 
 /* access.c */
+/** V8. Writes why a background service stays stopped, and the remedies. Returns
+ * @ret_text. */
+const char *volume__explain_halt(const struct peer_volume *v,
+				 char ret_text[PEER_VOLUME_TEXT_MAX]);
 /** Returns NULL, or why the data of @v cannot be read or replaced. A full volume can. */
 const char *volume__obstacle_to_job(const struct peer_volume *v,
 				    const struct volume_job *job);

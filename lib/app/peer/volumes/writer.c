@@ -89,6 +89,7 @@ static struct jsl_blob *encode(struct peer_volume *v)
 		volume__origin__init(list[dir] = &origins[dir]);
 		origins[dir].time = s->origins[dir].time_ms;
 		origins[dir].version = s->origins[dir].version;
+		JSL_STORE_SET(&origins[dir], is_command, s->origins[dir].is_command);
 	}
 	last.id = s->last_id;
 	last.time = s->last_ms;
@@ -104,6 +105,7 @@ static struct jsl_blob *encode(struct peer_volume *v)
 	file.dirs = v->state.dirs;
 	file.n_dirs = JSL_ARBITER_ROLES;
 	file.has_undo = v->state.has_undo;
+	JSL_STORE_SET(&file, is_halted, v->state.is_halted);
 	file.history = v->state.history;
 	file.served_number = v->state.served.number;
 	file.served_revision = v->state.served.revision;

@@ -36,6 +36,9 @@ static const char *find_conflict(const Store__Request *r)
 		return "main_jar (--main-jar) and class_path (--class-path) name paths "
 		       "inside "
 		       "an archive; deploy a directory or a zip instead of sources";
+	if (has_class_path && r->background && r->main == NULL)
+		return "class_path: a background service also needs the class to start; "
+		       "add main (--main)";
 	if (has_class_path && r->server && r->main == NULL)
 		return "class_path: a server also needs the class to start; add main "
 		       "(--main)";
@@ -175,6 +178,40 @@ static bool check_server_fields(struct jsl_store *s, struct jsl_store_waiter *w,
 			s, w, STORE__CODE__BAD_REQUEST,
 			"loopback_clients: only a server has this field; add server "
 			"(--server), or remove loopback_clients (--loopback-clients)");
+	return !w->replied;
+}
+
+/* Explains why @r cannot be a background service, or returns NULL. */
+static const char *find_background_conflict(const Store__Request *r,
+					    const Store__Settings *settings)
+{
+	if (r->hibernate)
+		return "a background service is never idle; remove hibernate "
+		       "(--hibernate)";
+	if (settings->schedule != NULL && settings->schedule[0] != '\0')
+		return "a background service runs all the time, so it cannot have a "
+		       "schedule; remove the schedule, or background (--background)";
+	if (r->has_event)
+		return "only a handler has an event; remove event (--event)";
+	if (jsl_plan_has_tests(r))
+		return "a task cannot be a background service; remove background "
+		       "(--background)";
+	return NULL;
+}
+
+bool jsl_store__check_background(struct jsl_store *s, struct jsl_store_waiter *w,
+				 const Store__Request *r, const Store__Settings *settings)
+{
+	const char *conflict;
+
+	if (!r->background)
+		return true;
+	conflict = find_background_conflict(r, settings);
+	if (conflict != NULL)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST, "%s", conflict);
+	else if (lacks_worker(s, JSL_FEATURE_BACKGROUND))
+		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+				  "background needs a worker of 0.5; upgrade the peers");
 	return !w->replied;
 }
 

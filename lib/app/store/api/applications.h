@@ -30,4 +30,9 @@ bool jsl_store__check_profile(struct jsl_store *s, struct jsl_store_waiter *w,
 			      const struct jsl_plan *plan,
 			      const struct jsl_state_version *v);
 
+/** W29: refuses @w if @r is a background service that cannot run with these @settings. */
+bool jsl_store__check_background(struct jsl_store *s, struct jsl_store_waiter *w,
+				 const Store__Request *r,
+				 const Store__Settings *settings);
+
 #endif

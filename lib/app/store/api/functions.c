@@ -142,8 +142,10 @@ static bool check_settings(struct jsl_store *s, struct jsl_store_waiter *w,
 /* What makes @code private. */
 static const char *private_kind(const Store__Request *code)
 {
-	if (jsl_plan_takes_calls(code))
-		return code->server ? "server" : "handler";
+	if (jsl_plan_has_instances(code))
+		return code->server	  ? "server"
+		       : code->background ? "background service"
+					  : "handler";
 	if (jsl_plan_has_hidden_code(code))
 		return jsl_plan_has_support(code) ? "function with support"
 						  : "function with a checker";
@@ -160,17 +162,19 @@ static bool check_kind(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	const char *field = jsl_fields_of_instance(r);
 
-	if (field != NULL && !jsl_plan_takes_calls(r))
+	if (field != NULL && !jsl_plan_has_instances(r))
 		jsl_store__refuse(
 			s, w, STORE__CODE__BAD_REQUEST,
 			"%s: only a handler has this field, and this function is a "
 			"program; implement HttpHandler, and name the class with "
 			"handler, or set server",
 			field);
-	else if (jsl_plan_takes_calls(r) && !jsl_plan_has_code(r))
+	else if (jsl_plan_has_instances(r) && !jsl_plan_has_code(r))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "%s: the function has no source",
-				  r->server ? "server" : "handler");
+				  r->server	  ? "server"
+				  : r->background ? "background"
+						  : "handler");
 	else if (r->server && r->has_event)
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "event: only a handler has this field, and this "
@@ -249,6 +253,7 @@ static bool may_store(struct jsl_store *s, struct jsl_store_waiter *w,
 	return check_fields(s, w, request, code) && check_hosting(s, w, request, owner) &&
 	       jsl_store__check_task_settings(s, w, request, code, &next.settings) &&
 	       jsl_store__check_application(s, w, request, owner) &&
+	       jsl_store__check_background(s, w, code, &next.settings) &&
 	       jsl_store__check_targets(s, w, request, owner) &&
 	       check_transfer(s, w, code, &next.settings, owner);
 }

@@ -169,7 +169,7 @@ static void submit(struct jsl_store *s, struct jsl_store_waiter *w, struct draft
  * So the leader looks for a handler, and refuses the compilation if there is one. */
 static bool may_hide_handler(const struct jsl_store *s, const struct draft *d)
 {
-	return !jsl_plan_takes_calls(&d->plan.request) &&
+	return !jsl_plan_has_instances(&d->plan.request) &&
 	       jsl_plan_may_be_handler(&d->plan.request) &&
 	       s->opts.io->has_worker(s->opts.arg, JSL_FEATURE_HANDLERS) &&
 	       JSL_RULE(W10_GATEWAY);
@@ -347,6 +347,12 @@ static bool grant(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	bool is_trial = d->mode == JSL_PLAN_TRY_HANDLER;
 
+	if (!only_compiles(w->rpc) && d->plan.request.background) {
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "a background service cannot run as a job; its owner "
+				  "can run its code once with jsl-client exec");
+		return false;
+	}
 	if (!only_compiles(w->rpc) &&
 	    !jsl_store__check_run_without_volume(s, w, own, d->function))
 		return false;

@@ -274,6 +274,14 @@ static void decide(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse_start(s, w, failed);
 	else if (unplaced != NULL && p->command.volume != NULL)
 		refuse_without_worker(s, w, unplaced);
+	else if (unplaced != NULL && unplaced->endpoint->background)
+		jsl_store__refuse(
+			s, w, STORE__CODE__NO_WORKER,
+			"the service could not be started, so nothing was changed: %s",
+			unplaced->core.n_workers > 0
+				? jsl_store__obstacle(unplaced)
+				: "no running worker has the JDK, the memory and the "
+				  "settings that it needs");
 	else if (unplaced != NULL && w->rpc->kind == JSL_STORE_RPC(RELEASE) &&
 		 (adds_version ? unplaced->endpoint->number == 0
 			       : unplaced->endpoint->newest))

@@ -123,6 +123,14 @@ static Store__JobView *describe_job(struct failed_start *d, const struct jsl_sto
 	return &d->view;
 }
 
+static const char *fate_of_volume(const struct jsl_state *st, const Store__Endpoint *e)
+{
+	if (jsl_state_volume_of(st, e->name) == NULL)
+		return "";
+	return e->background ? ", but its volume keeps what the start has written"
+			     : ", and the data of its volume is put back as it was";
+}
+
 void jsl_store__refuse_start(struct jsl_store *s, struct jsl_store_waiter *w,
 			     const struct jsl_store_candidate *c)
 {
@@ -132,15 +140,16 @@ void jsl_store__refuse_start(struct jsl_store *s, struct jsl_store_waiter *w,
 	struct failed_start draft;
 	Store__JobView *view = describe_job(&draft, s, w, c);
 	const char *status = jsl_store_status_str(view->job->status);
-	const char *undo = jsl_state_volume_of(&s->state, e->name) != NULL
-				   ? ", and the data of its volume is put back as it was"
-				   : "";
+	const char *undo = fate_of_volume(&s->state, e);
 
 	if (e->number == 0)
 		snprintf(detail, sizeof(detail),
 			 "the start of the %s ended with the status %s, so it was not "
 			 "stored%s",
-			 e->server ? "server" : "handler", status, undo);
+			 e->server	 ? "server"
+			 : e->background ? "service"
+					 : "handler",
+			 status, undo);
 	else
 		snprintf(detail, sizeof(detail),
 			 "the start of version %" PRIu64

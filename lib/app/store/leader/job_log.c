@@ -15,13 +15,13 @@ static bool is_logged(const Store__Job *job, const Store__Request *own,
 	if (job->owner == v->meta->owner)
 		return true;
 	/* The output of a program is the result of its caller. */
-	return jsl_plan_takes_calls(v->request) && jsl_plan_owners_field(own) == NULL;
+	return jsl_plan_has_instances(v->request) && jsl_plan_owners_field(own) == NULL;
 }
 
 /* S28: the stdout of a program is not masked, and a run may outlast its variables. */
 static bool has_safe_stdout(const struct jsl_state *st, const struct jsl_state_version *v)
 {
-	return jsl_plan_takes_calls(v->request) ||
+	return jsl_plan_has_instances(v->request) ||
 	       !jsl_state_settings(st, v->meta->name)->has_env_since;
 }
 

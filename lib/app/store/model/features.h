@@ -40,6 +40,8 @@
 #define JSL_FEATURE_PRODUCTS UINT64_C(8192)
 /* The worker knows volumes. It takes them only after a DiskReport (V1). */
 #define JSL_FEATURE_VOLUMES UINT64_C(16384)
+/* The worker runs background services and commands (W29, W30). */
+#define JSL_FEATURE_BACKGROUND UINT64_C(32768)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 

@@ -130,7 +130,11 @@ static void drop_replaced_entry(Store__Request *kept, const Store__Request *own)
 		kept->main = NULL;
 	if (own->handler != NULL && kept->server)
 		kept->has_server = false;
-	if (own->main != NULL || own->server)
+	if (own->handler != NULL)
+		kept->has_background = false;
+	if (own->background)
+		kept->has_hibernate = kept->has_event = false;
+	if (own->main != NULL || own->server || own->background)
 		kept->handler = NULL;
 	if (own->has_server ? own->server : kept->has_server && kept->server) {
 		kept->has_event = false;
@@ -198,7 +202,7 @@ void jsl_merge(struct jsl_plan *p, const Store__Request *own,
 	jsl_fields_inherit(r, &kept,
 			   jsl_plan_inherited_groups(own, &kept) | JSL_INHERIT_CODE |
 				   JSL_INHERIT_ENTRY);
-	if (jsl_plan_takes_calls(r))
+	if (jsl_plan_has_instances(r))
 		jsl_fields_inherit(r, &kept, JSL_INHERIT_INSTANCE);
 	merge_limits(p, rpc, kept.limits);
 	jsl_merge_reset_settings(r, rpc);

@@ -36,7 +36,7 @@ unsigned jsl_plan_inherited_groups(const Store__Request *own,
 		groups |= JSL_INHERIT_INPUT;
 	if (!jsl_plan_has_code(own))
 		groups |= JSL_INHERIT_CODE;
-	if (!jsl_plan_has_code(own) && own->main == NULL && !jsl_plan_takes_calls(own))
+	if (!jsl_plan_has_code(own) && own->main == NULL && !jsl_plan_has_instances(own))
 		groups |= JSL_INHERIT_ENTRY;
 	return groups;
 }
@@ -54,7 +54,7 @@ void jsl_plan_init(struct jsl_plan *p, const Store__Request *own,
 	jsl_fields_inherit(r, function, jsl_plan_inherited_groups(own, function));
 	if (r->handler != NULL)
 		r->main = own->main;
-	if (jsl_plan_takes_calls(r))
+	if (jsl_plan_has_instances(r))
 		jsl_fields_inherit(r, function, JSL_INHERIT_INSTANCE);
 	imply_words(r);
 }
@@ -66,8 +66,8 @@ static bool is_short(const char *text)
 
 static bool has_sound_function_fields(const Store__Request *r)
 {
-	if (r->handler != NULL &&
-	    (r->handler[0] == '\0' || !is_short(r->handler) || r->server))
+	if (r->handler != NULL && (r->handler[0] == '\0' || !is_short(r->handler) ||
+				   r->server || r->background))
 		return false;
 	if (r->volume != NULL && jsl_volume_path_check(r->volume) != NULL)
 		return false;
@@ -184,9 +184,9 @@ bool jsl_plan_collects(const Store__Request *r)
 	return r->collect != NULL && r->collect->n_of > 0;
 }
 
-bool jsl_plan_takes_calls(const Store__Request *r)
+bool jsl_plan_has_instances(const Store__Request *r)
 {
-	return r->handler != NULL || r->server;
+	return r->handler != NULL || r->server || r->background;
 }
 
 bool jsl_plan_has_tests(const Store__Request *r)
@@ -198,7 +198,7 @@ bool jsl_plan_is_application(const Store__Request *r)
 {
 	if (jsl_plan_has_tests(r) && JSL_RULE(S39_TASK))
 		return false;
-	return r->has_archive || jsl_plan_has_jars(r) || r->server ||
+	return r->has_archive || jsl_plan_has_jars(r) || r->server || r->background ||
 	       jsl_plan_has_network(r) || jsl_plan_has_services(r) ||
 	       jsl_plan_application_field(r) != NULL;
 }
@@ -225,7 +225,7 @@ uint64_t jsl_plan_application_needs(const Store__Request *r, const Store__Limits
 
 bool jsl_plan_is_private(const Store__Request *r)
 {
-	return jsl_plan_takes_calls(r) || jsl_plan_has_jars(r) ||
+	return jsl_plan_has_instances(r) || jsl_plan_has_jars(r) ||
 	       jsl_plan_has_network(r) || jsl_plan_has_services(r) ||
 	       jsl_plan_has_hidden_code(r) || jsl_plan_application_field(r) != NULL;
 }
@@ -334,6 +334,7 @@ const char *jsl_plan_junit_conflict(const Store__Request *r)
 	       : r->main != NULL    ? "main"
 	       : r->handler != NULL ? "handler"
 	       : r->server	    ? "server"
+	       : r->background	    ? "background"
 	       : r->has_archive	    ? "archive"
 				    : NULL;
 }
@@ -396,7 +397,7 @@ static bool names_interface(const Store__Files *sources)
 
 bool jsl_plan_may_be_handler(const Store__Request *r)
 {
-	if (r->handler != NULL || r->main != NULL || r->junit)
+	if (r->handler != NULL || r->main != NULL || r->junit || r->background)
 		return r->handler != NULL;
 	return r->has_archive || jsl_plan_has_jars(r) || names_interface(r->sources) ||
 	       names_interface(r->support);

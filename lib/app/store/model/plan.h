@@ -117,8 +117,8 @@ const char *jsl_plan_teachers_field(const Store__Request *r);
 const char *jsl_plan_intruding_field(const Store__Request *own,
 				     const Store__Request *function);
 
-/** True if @r is a handler or a server, whose instances answer HTTP. */
-bool jsl_plan_takes_calls(const Store__Request *r);
+/** True if @r is a handler, a server or a background service. */
+bool jsl_plan_has_instances(const Store__Request *r);
 
 /** True if @r has a field that no job has. Nodes of 0.2 would ignore it (W10). */
 bool jsl_plan_has_function_fields(const Store__Request *r);

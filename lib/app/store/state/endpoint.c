@@ -31,7 +31,8 @@ bool jsl_endpoint_has_instances(const struct jsl_state_version *v)
 	    !jsl_endpoint_is_application(v->owner, v->request) && JSL_RULE(S39_REQUIRED))
 		return false;
 	return v->request->handler != NULL ||
-	       (v->request->server && jsl_endpoint_has_hosting(v->owner));
+	       ((v->request->server || v->request->background) &&
+		jsl_endpoint_has_hosting(v->owner));
 }
 
 Store__Access jsl_endpoint_access(const struct jsl_state *st,
@@ -91,6 +92,16 @@ static void describe_revision(Store__Endpoint *e, const struct jsl_state_version
 	e->rollout = v->meta->rollout;
 }
 
+static void describe_instances(Store__Endpoint *e, const Store__Request *request)
+{
+	jsl_fields_fill_endpoint(e, request, e->owner_hosting);
+	e->has_background = e->background = request->background;
+	if (e->background && e->owner_hosting && !request->has_min_instances)
+		e->min_instances = 1;
+	if (!jsl_store_is_current(e))
+		e->min_instances = 0;
+}
+
 /* V2. Without `hosting` the function stops, because it must not run without its data. */
 static void describe_volume(Store__Endpoint *e, const Store__Volume *volume)
 {
@@ -147,9 +158,7 @@ Store__Endpoint *jsl_endpoint_predict(struct jsl_endpoint *draft,
 	if (e->application != NULL)
 		e->needs |= jsl_plan_application_needs(request, e->application);
 	e->has_needs = e->needs != 0;
-	jsl_fields_fill_endpoint(e, request, jsl_endpoint_has_hosting(v->owner));
-	if (!jsl_store_is_current(e))
-		e->min_instances = 0;
+	describe_instances(e, request);
 	describe_volume(e, volume);
 	return e;
 }

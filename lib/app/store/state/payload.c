@@ -162,7 +162,7 @@ static uint32_t concurrency_of(const Store__Request *r)
 /* A program gets none of these fields, so that a worker of 0.2 can run it. */
 static void add_handler(struct jsl_spec *spec, const struct jsl_plan *p)
 {
-	if (!jsl_plan_takes_calls(&p->request))
+	if (!jsl_plan_has_instances(&p->request))
 		return;
 	spec->handler = p->request.handler;
 	spec->server = p->request.server && spec->compile_only == 0;
@@ -307,7 +307,8 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		.only_samples = r->junit && r->is_try,
 		.loopback = r->loopback && !only_compiles(mode),
 		.compile_only = only_compiles(mode),
-		.find_handler = mode == JSL_PLAN_FIND_HANDLER && !r->server,
+		.find_handler =
+			mode == JSL_PLAN_FIND_HANDLER && !r->server && !r->background,
 		.try_start = mode == JSL_PLAN_TRY_HANDLER,
 		.cut_error_output =
 			mode == JSL_PLAN_CUT_ERRORS || mode == JSL_PLAN_TRY_HANDLER,

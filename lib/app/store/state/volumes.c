@@ -84,7 +84,7 @@ enum jsl_volume_obstacle jsl_state_volume_obstacle(const struct jsl_state *st,
 						   const Store__Settings *settings,
 						   const Store__Request *code)
 {
-	if (code != NULL && !jsl_plan_takes_calls(code))
+	if (code != NULL && !jsl_plan_has_instances(code))
 		return JSL_VOLUME_IS_PROGRAM;
 	if (settings->schedule != NULL)
 		return JSL_VOLUME_HAS_SCHEDULE;

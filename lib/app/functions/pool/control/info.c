@@ -12,6 +12,11 @@ static uint64_t image_bytes_of(const struct jsl_pool_instance *i)
 	return i->state == POOL_SLEEPING ? i->sleep.image_bytes : 0;
 }
 
+static bool is_working(const struct jsl_pool_instance *i)
+{
+	return pool_is_busy(i) || pool_is_portless(i->version);
+}
+
 static void add_stats(struct jsl_pool_stats *s, const struct jsl_pool_version *v)
 {
 	s->waiting += v->waiting.calls;
@@ -24,8 +29,8 @@ static void add_stats(struct jsl_pool_stats *s, const struct jsl_pool_version *v
 	jsl_list_foreach (it, &v->instances) {
 		const struct jsl_pool_instance *i = pool_instance_of(it);
 
-		s->busy += i->state == POOL_SERVING && pool_is_busy(i);
-		s->idle += i->state == POOL_SERVING && !pool_is_busy(i);
+		s->busy += i->state == POOL_SERVING && is_working(i);
+		s->idle += i->state == POOL_SERVING && !is_working(i);
 		s->running += i->running;
 		s->streams += i->streams;
 		s->memory_bytes += i->bytes;
@@ -53,9 +58,11 @@ static enum jsl_pool_instance_state state_of(const struct jsl_pool_instance *i)
 		return JSL_POOL_IS_CANDIDATE;
 	if (i->state != POOL_SERVING)
 		return jsl_pool__states[i->state].shown_as;
+	if (pool_is_command(i->version))
+		return JSL_POOL_IS_COMMAND;
 	if (pool_condition_of(i) > POOL_OUTDATED)
 		return JSL_POOL_IS_UNHEALTHY;
-	return pool_is_busy(i) ? JSL_POOL_IS_BUSY : JSL_POOL_IS_IDLE;
+	return is_working(i) ? JSL_POOL_IS_BUSY : JSL_POOL_IS_IDLE;
 }
 
 struct jsl_pool_instance_info jsl_pool_instance_info(const struct jsl_pool_instance *i)

@@ -113,12 +113,21 @@ static bool may_abort(const struct search *s, const struct jsl_pool_instance *i)
 	       JSL_RULE(W8_STARTING);
 }
 
+/* V8. True if the claimant is a command that needs the volume of @i. */
+static bool must_stop_anyway(const struct search *s, const struct jsl_pool_instance *i)
+{
+	const struct jsl_pool_version *v = s->claimant;
+
+	return v != NULL && pool_is_command(v) && v->settings.volume != 0 &&
+	       v->settings.volume == i->version->settings.volume;
+}
+
 static bool is_evictable(const struct search *s, const struct jsl_pool_instance *i,
 			 enum pool_cost cost)
 {
 	const struct jsl_pool_call *head;
 
-	if (cost <= POOL_LONG_IDLE)
+	if (cost <= POOL_LONG_IDLE || must_stop_anyway(s, i))
 		return true;
 	if (pool_is(i, POOL_STARTING))
 		return may_abort(s, i);
@@ -137,6 +146,10 @@ static bool is_eligible(const struct search *s, const struct jsl_pool_instance *
 {
 	if (s->claimant != NULL && pool_blocks_callers(s->claimant) &&
 	    pool_may_be_calling(i) && JSL_RULE(W8_CALLERS))
+		return false;
+	/* W30. It would not start again, so it yields to nothing of its own owner. */
+	if (s->claimant != NULL && pool_is_command(i->version) &&
+	    s->claimant->owner == i->version->owner)
 		return false;
 	if (i->role != POOL_REGULAR || !jsl_list_empty(&i->victim))
 		return false;

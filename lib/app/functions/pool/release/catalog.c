@@ -29,7 +29,8 @@ static void inherit_estimates(const struct jsl_pool *p, struct jsl_pool_version 
 			jsl_container_of(it, struct jsl_pool_version, link);
 
 		if (old->settings.placement != s->placement || old->peak_bytes == 0 ||
-		    pool_is_candidate(old) || old->settings.number < newest)
+		    pool_is_candidate(old) || pool_is_command(old) ||
+		    old->settings.number < newest)
 			continue;
 		newest = old->settings.number;
 		v->peak_bytes = jsl_min(old->peak_bytes, most_bytes);
@@ -62,6 +63,8 @@ int jsl_pool_describe(struct jsl_pool *p, uint64_t now_us,
 	if (s->max_here != v->settings.max_here &&
 	    (s->max_here > v->part || v->waiting.calls == 0))
 		jsl_pool__set_part(v, now_us, s->max_here);
+	if (s->background && s->min_here < v->settings.min_here)
+		v->lowered_us = now_us;
 	jsl_pool__describe_streams(p, now_us, v, s);
 	v->settings = *s;
 	v->gone = false;
@@ -116,6 +119,22 @@ int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
 	if (jsl_pool_describe(p, now_us, s) < 0)
 		return -ENOMEM;
 	jsl_pool__load(p, v, s);
+	return 0;
+}
+
+/* It is not current, so it is neither restored nor given the calls of older versions. */
+int jsl_pool_command(struct jsl_pool *p, uint64_t now_us,
+		     const struct jsl_version_settings *s)
+{
+	struct jsl_version_settings own = *s;
+
+	assert(jsl_pool_is_command(s->number));
+	own.background = true;
+	own.current = own.hibernate = false;
+	own.min_here = own.max_here = 1;
+	if (jsl_pool_describe(p, now_us, &own) < 0)
+		return -ENOMEM;
+	jsl_pool__load(p, jsl_pool__find(p, s->number), &own);
 	return 0;
 }
 

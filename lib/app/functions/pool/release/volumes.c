@@ -113,7 +113,8 @@ void jsl_pool__forward(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_vers
 {
 	struct jsl_pool_version *newest;
 
-	if (v->settings.volume == 0 || pool_is_candidate(v) || may_run(v))
+	if (v->settings.volume == 0 || pool_is_candidate(v) || pool_is_command(v) ||
+	    may_run(v))
 		return;
 	v->wanted = 0;
 	v->restore.is_due = false;

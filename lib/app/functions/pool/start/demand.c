@@ -63,6 +63,8 @@ static enum pool_need demand_of(const struct jsl_pool *p, uint64_t now_us,
 
 	if (pool_is_candidate(v))
 		return jsl_pool__needs_candidate(p, v) ? NEED_CANDIDATE : NEED_NONE;
+	if (pool_is_command(v))
+		return counted < jsl_pool__minimum(p, v) ? NEED_FIRST : NEED_NONE;
 	if (may_grow && pool_live(v) == 0 && (calls_wait || v->wanted > 0))
 		return pool_blocks_callers(v) ? NEED_NESTED : NEED_FIRST;
 	if (jsl_pool__needs_successor(v) && now_us >= v->crash_loop.until_us)

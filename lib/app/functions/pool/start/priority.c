@@ -37,9 +37,12 @@ enum handicap {
 
 uint64_t jsl_pool__expected_work(const struct jsl_pool_version *v)
 {
+	if (pool_is_command(v)) /* it is ready as soon as its JVM runs */
+		return HANDLER_WORK_US;
 	if (v->start_work_us != 0)
 		return v->start_work_us;
-	return v->settings.server ? SERVER_WORK_US : HANDLER_WORK_US;
+	return v->settings.server || v->settings.background ? SERVER_WORK_US
+							    : HANDLER_WORK_US;
 }
 
 static bool is_short(const struct pool_start *s)

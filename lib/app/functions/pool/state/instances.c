@@ -91,12 +91,26 @@ void jsl_pool__retire_all(struct jsl_pool *p, struct jsl_pool_version *v,
 		jsl_pool__retire(p, pool_instance_of(it), why);
 }
 
+/* W29. Above the minimum, a service stays only until another worker can have taken over.
+ */
+static uint64_t service_end(const struct jsl_pool_instance *i)
+{
+	const struct jsl_pool_version *v = i->version;
+
+	if (v->gone || v->settings.min_instances == 0)
+		return 0;
+	return jsl_max(i->used_us, v->lowered_us) +
+	       jsl_max(POOL_GRACE_US, 2 * v->start_us);
+}
+
 uint64_t jsl_pool__idle_end(const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
 	uint64_t idle_us = v->gone ? 0 : v->settings.idle_ms * UINT64_C(1000);
 	bool is_impaired = pool_condition_of(i) != POOL_GOOD;
 
+	if (pool_is_portless(v))
+		return service_end(i);
 	if (pool_is_restored(i) && v->restore.was_asleep && v->settings.hibernate &&
 	    i->measured && JSL_RULE(W28_SLEEP))
 		idle_us = 0;

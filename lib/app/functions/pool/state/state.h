@@ -366,6 +366,17 @@ static inline bool pool_is_candidate(const struct jsl_pool_version *v)
 	return jsl_pool_is_candidate(v->settings.number);
 }
 
+static inline bool pool_is_command(const struct jsl_pool_version *v)
+{
+	return jsl_pool_is_command(v->settings.number);
+}
+
+/** True if the instances of @v work without ever getting a call (W29, W30). */
+static inline bool pool_is_portless(const struct jsl_pool_version *v)
+{
+	return pool_is_command(v) || (v->settings.background && !v->settings.server);
+}
+
 /** The serving instances that are neither unhealthy nor degraded. */
 static inline uint32_t pool_healthy(const struct jsl_pool_version *v)
 {
@@ -401,7 +412,8 @@ static inline bool pool_is_restored(const struct jsl_pool_instance *i)
 static inline bool pool_may_be_calling(const struct jsl_pool_instance *i)
 {
 	return (i->version->settings.needs & JSL_FEATURE_SERVICES) != 0 &&
-	       (pool_is_busy(i) || pool_is(i, POOL_STARTING));
+	       (pool_is_busy(i) || pool_is(i, POOL_STARTING) ||
+		i->version->settings.background);
 }
 
 /** True if nested calls wait for the first instance of @v. */

@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_GATEWAY_FUNCTIONS_COMMAND_H
+#define JSL_GATEWAY_FUNCTIONS_COMMAND_H
+
+/*
+ * POST /functions/NAME/exec runs the code of a function once (W30). The gateway asks one
+ * worker after the other until one starts the command, and then turns its records into
+ * events. It asks the next worker only if the command has certainly not started.
+ */
+
+#include "app/gateway/core/exchange.h"
+
+extern const struct jsl_field jsl_fields_command[]; /* of a Functions__CommandRequest */
+
+void jsl_api_exec(struct jsl_exchange *x, struct jsl_reader *r);
+
+#endif

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** Carries out its arguments in order. Each has the form STEP or STEP=VALUE. */
+public final class Script {
+	private static final Path ROWS = Path.of("data/rows");
+
+	private Script() {
+	}
+
+	public static void main(String[] steps) throws Exception {
+		for (String step : steps) {
+			String[] parts = step.split("=", 2);
+
+			run(parts[0], parts.length > 1 ? parts[1] : "");
+		}
+	}
+
+	private static void run(String step, String value) throws Exception {
+		switch (step) {
+		case "out" -> System.out.println(value);
+		case "secret" -> System.err.println(System.getenv(value));
+		case "env" -> System.out.println(System.getenv(value));
+		case "input" -> System.out.println(System.in.read());
+		case "hook" -> Runtime.getRuntime().addShutdownHook(
+			new Thread(() -> System.out.println(value)));
+		case "add" -> Files.writeString(ROWS, value + " ", StandardOpenOption.CREATE,
+			StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+		case "rows" -> System.out.print(Files.readString(ROWS));
+		case "flood" -> flood(Integer.parseInt(value));
+		case "spin" -> spin(Long.parseLong(value));
+		case "sleep" -> Thread.sleep(Long.parseLong(value));
+		case "serve" -> serve();
+		case "exit" -> System.exit(Integer.parseInt(value));
+		default -> throw new IllegalArgumentException(step);
+		}
+	}
+
+	/** Writes all values of a byte, so many times. */
+	private static void flood(int times) throws IOException {
+		byte[] bytes = new byte[256];
+
+		for (int i = 0; i < bytes.length; i++)
+			bytes[i] = (byte)i;
+		for (int i = 0; i < times; i++)
+			System.out.write(bytes);
+	}
+
+	private static void spin(long cpuMs) {
+		var threads = java.lang.management.ManagementFactory.getThreadMXBean();
+
+		while (threads.getCurrentThreadCpuTime() < cpuMs * 1_000_000)
+			Thread.onSpinWait();
+	}
+
+	private static void serve() throws IOException {
+		int port = Integer.parseInt(System.getenv("PORT"));
+		HttpServer server = HttpServer.create(new InetSocketAddress(port), 0);
+
+		server.createContext("/", exchange -> {
+			exchange.sendResponseHeaders(200, 0);
+			if (Files.exists(ROWS))
+				Files.copy(ROWS, exchange.getResponseBody());
+			exchange.close();
+		});
+		server.start();
+	}
+
+	public static final class Other {
+		private Other() {
+		}
+
+		public static void main(String[] args) {
+			System.out.print("other " + String.join("|", args));
+		}
+	}
+}
