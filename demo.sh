@@ -266,7 +266,7 @@ mkdir -p build
 : >"$build_log"
 echo "The output of apt and make goes to ${build_log#"$PWD"/}."
 # shellcheck disable=SC2046
-install_packages $(build_packages) curl libjs-codemirror
+install_packages $(build_packages) curl libjs-codemirror tzdata
 quietly Configuring configure_tree build/plain
 quietly Compiling build build/plain
 built=$(date +%s)

@@ -263,6 +263,8 @@ enum jsl_rule {
 	JSL_RULE_S30_LATE,         /* a command that is applied late loses no tick */
 	JSL_RULE_S30_TURNS,        /* functions take turns in a quota */
 	JSL_RULE_S30_IDLE,         /* no timer runs without schedules */
+	JSL_RULE_S51_SKIPPED,      /* a skipped local time has a tick */
+	JSL_RULE_S51_REPEATED,     /* a repeated local time has only one */
 	JSL_RULE_S31_ONCE,         /* a failed run counts once */
 	JSL_RULE_S31_STARTED,      /* a late STARTED ends no pause */
 	JSL_RULE_S31_OLD_RUN,      /* a retried run reports nothing more */

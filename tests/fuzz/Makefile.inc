@@ -50,7 +50,8 @@ fuzz_targets = \
 	%D%/fuzz_task_files \
 	%D%/fuzz_tests \
 	%D%/fuzz_transfer \
-	%D%/fuzz_voters
+	%D%/fuzz_voters \
+	%D%/fuzz_zone
 c_tests += $(fuzz_targets)
 EXTRA_DIST += %D%/fuzz.h %D%/round_trip.h %D%/corpus
 # The agent is Java, and has a fuzzer of its own.
@@ -95,6 +96,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_conf_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_fuzz_crontab_SOURCES = %D%/fuzz_crontab.c $(fuzz_replay)
 %C%_fuzz_crontab_LDADD = lib/app/store/libjsl-store.la $(LDADD)
+%C%_fuzz_zone_SOURCES = %D%/fuzz_zone.c $(fuzz_replay)
+%C%_fuzz_zone_LDADD = lib/app/store/libjsl-store.la $(LDADD)
 %C%_fuzz_datagram_SOURCES = %D%/fuzz_datagram.c $(fuzz_replay)
 %C%_fuzz_destination_SOURCES = %D%/fuzz_destination.c $(fuzz_replay)
 %C%_fuzz_encoding_SOURCES = %D%/fuzz_encoding.c $(fuzz_replay)

@@ -418,6 +418,8 @@ S50_CURRENT|store_volumes|0|a command of an earlier move is refused
 S50_LOST|store_volumes|0|only a lost volume is recovered
 S50_RESTORE|store_volumes|0|a restore of the store ends each move
 S50_LOSS|store_volumes|0|an accepted loss ends a move, and deletes no data
+S51_SKIPPED|store_schedule|0|a skipped local time has a tick
+S51_REPEATED|store_schedule|0|a repeated local time has only one
 W10_NEEDS|store_functions|0|a handler's run names its feature
 W10_GATEWAY|store_functions|0|an old gateway stores no handler
 W1_REPLY|store|3000|a change waits for the gateways

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "../lib/suite.h"
+#include "../lib/tzif.h"
 #include "app/store/model/crontab.h"
 
 #define FORMAT "%Y-%m-%d %H:%M"
@@ -89,6 +90,36 @@ static const struct {
 	{"*\xc2\xa0* * * *", "its byte 2 is not printable ASCII"},
 };
 
+#define BERLIN "CET-1CEST,M3.5.0,M10.5.0/3"
+
+/* The times are in UTC. Berlin changes at 01:00 on 28 March and on 31 October 2027.
+ * zones.py covers the zones of tzdata. */
+static const struct {
+	const char *footer, *text, *after, *tick, *then;
+} local_ticks[] = {
+	{BERLIN, "*/20 2 * * *", "2027-03-28 00:00", "2027-03-28 01:00",
+	 "2027-03-29 00:00"},
+	{BERLIN, "0 */2 * * *", "2027-10-30 23:00", "2027-10-31 00:00",
+	 "2027-10-31 03:00"},
+	{BERLIN, "30 * * * *", "2027-03-28 00:00", "2027-03-28 00:30",
+	 "2027-03-28 01:30"},
+	{BERLIN, "30 0-23 * * *", "2027-10-31 00:00", "2027-10-31 00:30",
+	 "2027-10-31 01:30"},
+	{BERLIN, "0 0 1 1,7 *", "2027-01-01 00:00", "2027-06-30 22:00",
+	 "2027-12-31 23:00"},
+	/* This local time never exists. */
+	{BERLIN, "30 2 25-31 3 */7", "2027-01-01 00:00", "2027-03-28 01:00",
+	 "2028-03-26 01:00"},
+	/* Days of the year, without and with the leap day. */
+	{"AAA0BBB,J60,J300", "0 9 * * *", "2028-02-29 00:00", "2028-02-29 09:00",
+	 "2028-03-01 08:00"},
+	{"AAA0BBB,59,300", "0 9 * * *", "2028-02-28 00:00", "2028-02-28 09:00",
+	 "2028-02-29 08:00"},
+	/* Daylight saving time all year round, from a local time before 1970. */
+	{"EST5EDT,0/0,J365/25", "30 0 * * *", "1970-01-01 00:00", "1970-01-01 04:30",
+	 "1970-01-02 04:30"},
+};
+
 static uint64_t minute_of(const char *text)
 {
 	struct tm tm = {0};
@@ -118,6 +149,42 @@ START_TEST(a_schedule_has_its_ticks)
 }
 END_TEST
 
+START_TEST(s51_a_schedule_names_local_times)
+{
+	for (size_t i = 0; i < JSL_COUNT(local_ticks); i++) {
+		uint64_t after = minute_of(local_ticks[i].after);
+		uint64_t tick = minute_of(local_ticks[i].tick);
+		uint64_t then = minute_of(local_ticks[i].then);
+		char why[JSL_CRONTAB_WHY_MAX];
+		struct jsl_crontab c;
+
+		ck_assert(jsl_crontab_parse(local_ticks[i].text, &c, why));
+		ck_assert(jsl_zone_parse(tzif_of(local_ticks[i].footer), &c.zone));
+		ck_assert_msg(jsl_crontab_next(&c, after) == tick &&
+				      jsl_crontab_next(&c, tick) == then &&
+				      jsl_crontab_last(&c, after, then - 1) == tick,
+			      "%s in %s", local_ticks[i].text, local_ticks[i].footer);
+	}
+}
+END_TEST
+
+START_TEST(a_damaged_zone_is_refused)
+{
+	static const char *const footers[] = {"A0B,M3.5.0",  "A0B,M13.5.0,1", "A0B,J0,1",
+					      "A0B,1/168,2", "A0B-24,1,2",    "A25B,1,2",
+					      "<A0B,1,2",    "A0B,1,2x"};
+	ProtobufCBinaryData cut = tzif_of(BERLIN);
+	struct jsl_zone zone;
+
+	while (cut.len-- > 0)
+		ck_assert(!jsl_zone_parse(cut, &zone));
+	ck_assert(jsl_zone_parse(tzif_of("A0B,1,2"), &zone));
+	for (size_t i = 0; i < JSL_COUNT(footers); i++)
+		ck_assert_msg(!jsl_zone_parse(tzif_of(footers[i]), &zone), "%s",
+			      footers[i]);
+}
+END_TEST
+
 START_TEST(a_wrong_schedule_gets_its_reason)
 {
 	for (size_t i = 0; i < JSL_COUNT(refusals); i++) {
@@ -144,5 +211,6 @@ START_TEST(a_text_has_a_bound)
 }
 END_TEST
 
-SUITE_MAIN("crontab", a_schedule_has_its_ticks, a_wrong_schedule_gets_its_reason,
+SUITE_MAIN("crontab", a_schedule_has_its_ticks, s51_a_schedule_names_local_times,
+	   a_damaged_zone_is_refused, a_wrong_schedule_gets_its_reason,
 	   a_text_has_a_bound)

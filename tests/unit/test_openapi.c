@@ -212,7 +212,8 @@ static void check_field(const struct jsl_field *f, json_t *schema_or_ref)
 	const json_t *schema = resolve("schemas", schema_or_ref);
 	const json_t *items = resolve("schemas", json_object_get(schema, "items"));
 	const json_t *types = json_object_get(schema, "type");
-	bool nullable = f->kind == JSL_FIELD_SCHEDULE || f->kind == JSL_FIELD_TIME;
+	bool nullable = f->kind == JSL_FIELD_SCHEDULE || f->kind == JSL_FIELD_TIME ||
+			f->kind == JSL_FIELD_ZONE;
 	bool list = f->kind == JSL_FIELD_LIST;
 
 	ck_assert_msg(schema != NULL, "the field %s is missing", f->name);

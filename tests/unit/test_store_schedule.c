@@ -3,6 +3,7 @@
 
 #include "../sim/store/steps.h"
 
+#include "../lib/tzif.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/restore.h"
 
@@ -476,6 +477,64 @@ START_TEST(a_restore_makes_up_for_no_tick)
 }
 END_TEST
 
+/* The first day, 4 October, has no hour from 02:00, and the second day has it twice. */
+#define SHORT_SUMMER "AAA0BBB,J277/2,J278/3"
+#define FIVE_AHEAD   "AAA-5BBB,J1,J2"
+
+static struct sim_draft *in_zone(struct sim_draft *d, const char *name,
+				 const char *footer)
+{
+	static Store__TimeZone zone = STORE__TIME_ZONE__INIT;
+
+	zone.name = (char *)name;
+	zone.rules = tzif_of(footer);
+	d->request.time_zone = &zone;
+	return d;
+}
+
+START_TEST(s51_a_skipped_or_repeated_time_runs_once)
+{
+	begin_at_midnight();
+	EXPECT(in_zone(scheduled("f", "30 2 * * *", QUICK), "Here", SHORT_SUMMER), OK);
+	visit(2 * HOUR);
+	visit(DAY + 90 * MINUTE);
+	stop_all_until(DAY + 2 * HOUR);
+	visit(DAY + 150 * MINUTE);
+	EXPECT_TICKS("120 1530");
+	ck_assert_uint_eq(view("owner", "f")->next_run,
+			  MIDNIGHT + 2 * DAY + 150 * MINUTE);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s51_new_rules_make_up_for_a_tick_but_another_zone_does_not)
+{
+	begin_at_midnight();
+	EXPECT(in_zone(scheduled("f", "0 9 * * *", QUICK), "Here", SHORT_SUMMER), OK);
+	EXPECT(in_zone(scheduled("g", "0 9 * * *", QUICK), "Here", SHORT_SUMMER), OK);
+	visit(5 * HOUR);
+	EXPECT(in_zone(scheduled("f", NULL, NULL), "Here", FIVE_AHEAD), OK);
+	EXPECT(in_zone(scheduled("g", NULL, NULL), "There", FIVE_AHEAD), OK);
+	visit(9 * HOUR);
+	EXPECT_TICKS("240");
+	ck_assert_str_eq(job_at(0)->function, "f");
+	EXPECT(in_zone(scheduled("f", NULL, NULL), "Here", "damaged,"), BAD_REQUEST);
+	sim_deinit();
+}
+END_TEST
+
+START_TEST(s51_a_time_zone_waits_for_the_format)
+{
+	sim_init(1);
+	sim.format = JSL_STORE_FORMAT_0_4;
+	start();
+	EXPECT(as_admin(scheduled("f", EVERY, QUICK)), OK);
+	EXPECT(as_admin(in_zone(scheduled("f", NULL, NULL), "Here", FIVE_AHEAD)),
+	       UPGRADING);
+	sim_deinit();
+}
+END_TEST
+
 SUITE_MAIN("schedules", a_tick_makes_a_job_of_the_newest_version_for_the_owner,
 	   a_schedule_belongs_to_its_function_and_its_owner,
 	   a_schedule_waits_for_the_format, no_timer_runs_without_a_schedule,
@@ -489,4 +548,6 @@ SUITE_MAIN("schedules", a_tick_makes_a_job_of_the_newest_version_for_the_owner,
 	   s37_a_transfer_resumes_the_schedule_of_a_deleted_key,
 	   a_tick_over_a_quota_waits, a_refused_tick_is_tried_again_within_its_minute,
 	   functions_take_turns_in_a_quota, each_of_many_schedules_gets_its_job,
-	   a_restore_makes_up_for_no_tick)
+	   a_restore_makes_up_for_no_tick, s51_a_skipped_or_repeated_time_runs_once,
+	   s51_new_rules_make_up_for_a_tick_but_another_zone_does_not,
+	   s51_a_time_zone_waits_for_the_format)

@@ -19,7 +19,7 @@ LINKS = {"source": "[source files](#source-files)", "file": "[files](#data-files
          "limits": "[limits](#limits)"}
 TYPES = {"real": "number, 0 or more", "boolean": "boolean", "base64": "string in base64",
          "sha256": "hash of a stored file", "variables": "object of strings",
-         "time": "RFC 3339 time with an offset"}
+         "time": "RFC 3339 time with an offset", "zone": "IANA time zone name"}
 
 
 def select(tables: Tables, name: str) -> list[Field]:

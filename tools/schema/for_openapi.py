@@ -28,6 +28,7 @@ FIXED: dict[str, Json] = {
     "boolean": {"type": "boolean"},
     "base64": {"type": "string", "contentEncoding": "base64"},
     "time": {"type": ["string", "null"], "format": "date-time"},
+    "zone": {"type": ["string", "null"]},
     "sha256": reference("FileHash"),
     "variables": {"type": "object",
                   "propertyNames": {"pattern": "^[A-Za-z_][A-Za-z0-9_]{0,127}$"},
@@ -94,7 +95,8 @@ def with_headers(tables: Tables, scope: str) -> list[Field]:
 
 def header(field: Field, tables: Tables) -> Json:
     # A header cannot be null.
-    schema = {"type": "string"} if field.type == "schedule" else value_schema(field, tables)
+    is_nullable = field.type in ("schedule", "zone")
+    schema = {"type": "string"} if is_nullable else value_schema(field, tables)
     return {"name": field.header, "in": "header", "description": english.description(field),
             "schema": schema}
 

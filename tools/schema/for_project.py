@@ -12,8 +12,8 @@ from table import Field, Tables
 # A project is shared with others, so it holds no secrets and makes no one-time decisions.
 EXCLUDED = {"env", "owner", "force", "function", "try"}
 TYPES = {"integer": "INTEGER", "real": "REAL", "boolean": "BOOLEAN", "word": "WORD", "text": "TEXT",
-         "schedule": "TEXT_OR_NULL", "time": "TEXT_OR_NULL", "bytes": "PATH", "list": "TEXTS",
-         "object": "OBJECT"}
+         "schedule": "TEXT_OR_NULL", "time": "TEXT_OR_NULL", "zone": "TEXT_OR_NULL",
+         "bytes": "PATH", "list": "TEXTS", "object": "OBJECT"}
 
 PATH = {"type": "string", "minLength": 1}
 PATHS = {"anyOf": [PATH, {"type": "array", "items": PATH}]}

@@ -11,7 +11,7 @@ from typing import Any, Literal
 UINT32_MAX = 2**32 - 1
 
 Type = Literal["integer", "real", "boolean", "text", "word", "function", "schedule", "time",
-               "bytes", "base64", "sha256", "source", "variables", "object", "list"]
+               "zone", "bytes", "base64", "sha256", "source", "variables", "object", "list"]
 
 # Which requests may have a field:
 #   run       all, including /compileandrun

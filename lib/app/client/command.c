@@ -36,7 +36,7 @@
 #define DEPLOYMENT                                                                     \
 	(PROGRAM | CLIENT_GRADING | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT |     \
 	 CLIENT_RETRIES | CLIENT_ENV_FILE | CLIENT_APPLICATION_LIMITS | CLIENT_FORCE | \
-	 CLIENT_OWNER)
+	 CLIENT_OWNER | CLIENT_TIME_ZONE)
 
 enum topic { RUN, DEPLOY, INSPECT, ACCESS, OPERATE };
 
@@ -213,13 +213,13 @@ static const struct command {
 	 "VAR is copied from your environment, which keeps secrets off the command line.",
 	 .topic = DEPLOY, .summary = "Set environment variables and secrets",
 	 .example = "env shop LOG_LEVEL=debug DB_PASSWORD"},
-	{"schedule", client_schedule, 1, 2, 0, READS | CLIENT_DELETE,
+	{"schedule", client_schedule, 1, 2, 0, READS | CLIENT_DELETE | CLIENT_TIME_ZONE,
 	 " NAME [TIMES]",
 	 "schedule takes a function and its times in quotes: schedule report '0 3 * * *'",
 	 "Print or set the times at which a function runs as a job. They are five fields\n"
-	 "as in crontab, in UTC: '30 2 * * mon-fri' is at 2:30 on working days.",
+	 "as in crontab: '30 2 * * mon-fri' is at 2:30 on working days.",
 	 .topic = DEPLOY, .summary = "Run a function on a cron schedule",
-	 .example = "schedule report '0 3 * * *'"},
+	 .example = "schedule report '0 3 * * *' --time-zone Europe/Berlin"},
 	{"alias", client_alias, 1, 3, 0, READS | CLIENT_DELETE | CLIENT_FORCE,
 	 " NAME [ALIAS [VERSION]]", "alias must be as in: alias tax prod 3",
 	 "Let NAME@ALIAS stand for a version, or print one alias or all.",

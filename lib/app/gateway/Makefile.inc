@@ -88,6 +88,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/parse/reader.c %D%/parse/reader.h \
 	%D%/parse/request.c %D%/parse/request.h \
 	%D%/parse/rules.c %D%/parse/rules.h \
+	%D%/parse/time_zone.c %D%/parse/time_zone.h \
 	%D%/parse/variables.c %D%/parse/variables.h \
 	%D%/piston/body.c %D%/piston/body.h \
 	%D%/piston/piston.c %D%/piston/piston.h \

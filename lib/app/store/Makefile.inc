@@ -87,6 +87,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/rpc_types.c %D%/model/rpc_types.h \
 	%D%/model/settings.c %D%/model/settings.h \
 	%D%/model/sizes.c %D%/model/sizes.h \
+	%D%/model/zone.c %D%/model/zone.h \
 	%D%/objects/aliases.c %D%/objects/aliases.h \
 	%D%/objects/api_keys.c %D%/objects/api_keys.h \
 	%D%/objects/attempts.c %D%/objects/attempts.h \

@@ -6,13 +6,17 @@
 Sets, reads and ends schedules at a real gateway. schedule_ticks.sh checks their jobs.
 """
 
+import shutil
 import unittest
 from typing import Any
 
 from api_client import Client
 from fixture import DevCluster
 
-cluster = DevCluster().start()
+cluster = DevCluster()
+tzdata = cluster.dir / "tzdata"
+cluster.gateway.prefix.append(f"TZDIR={tzdata}")
+cluster.start()
 api = Client(cluster.gateway.http)
 SOURCE = "public class A { public static void main(String[] args) {} }"
 PATH = "/functions/report"
@@ -60,6 +64,53 @@ class Schedules(unittest.TestCase):
         self.assertIn("schedule: the function has no code",
                       api.refusal(400, "PUT", "/functions/task", {"cases": [{}], "schedule": RARE}))
         api.expect(404, "PUT", "/functions/absent", {"schedule": RARE})
+
+
+class TimeZones(unittest.TestCase):
+    PATH = "/functions/zoned"
+    IN_NEPAL = "Asia/Kathmandu", "02-28T22:45"
+
+    def setUp(self) -> None:
+        (tzdata / "Asia").mkdir(parents=True, exist_ok=True)
+        for name in "UTC", "Asia/Kathmandu", "Asia/Tokyo":
+            shutil.copy(f"/usr/share/zoneinfo/{name}", tzdata / name)
+        api.expect(201, "PUT", self.PATH, SOURCE, JSL_Schedule=RARE, JSL_Time_Zone="Asia/Kathmandu")
+        self.addCleanup(api.expect, 204, "DELETE", self.PATH)
+
+    def after(self, method: str, body: Any = None, status: int = 200) -> tuple[Any, str]:
+        function = api.expect(status, method, self.PATH, body)
+        return function.get("time_zone"), function["next_run"][5:16]
+
+    def refusal(self, name: str) -> str:
+        return api.refusal(400, "PUT", self.PATH, {"time_zone": name})
+
+    def test_a_zone_stays_until_it_is_changed(self) -> None:
+        self.assertEqual(self.after("PUT", SOURCE + "\n", 201), self.IN_NEPAL)
+        api.expect(200, "PUT", self.PATH, {"schedule": None})
+        self.assertEqual(self.after("PUT", {"schedule": RARE}), self.IN_NEPAL)
+        self.assertNotIn("time_zone", api.expect(200, "GET", self.PATH, **api.new_key("stranger")))
+        for method in "PUT", "PATCH":
+            self.assertEqual(self.after(method, {"time_zone": "Asia/Tokyo"}),
+                             ("Asia/Tokyo", "02-28T19:30"))
+            self.assertEqual(self.after(method, {"time_zone": None}), (None, "02-29T04:30"))
+
+    def test_unknown_names(self) -> None:
+        shutil.copy(tzdata / "UTC", tzdata / "localtime")
+        for name in ("Asia/Atlantis", "Asia/tokyo", "Asia", "UTC/x", "", "+01:00", "localtime",
+                     "Asia/../UTC", "Asia//Tokyo", str(tzdata / "UTC"), "UTC\0", "Z" + "ü" * 500):
+            self.assertRegex(self.refusal(name), "time_zone: '.*' is not a known time zone")
+        self.assertEqual(self.after("GET"), self.IN_NEPAL)
+
+    def test_only_setting_a_zone_reads_tzdata(self) -> None:
+        shutil.copy(tzdata / "Asia/Tokyo", tzdata / "Asia/Kathmandu")
+        self.assertEqual(self.after("GET"), self.IN_NEPAL)
+        updated = "Asia/Kathmandu", "02-28T19:30"
+        self.assertEqual(self.after("PUT", {"time_zone": "Asia/Kathmandu"}), updated)
+        (tzdata / "Asia/Tokyo").write_text("TZif")
+        self.assertIn("its file is damaged", self.refusal("Asia/Tokyo"))
+        shutil.rmtree(tzdata)
+        self.assertIn("install the package tzdata", self.refusal("Asia/Tokyo"))
+        self.assertEqual(self.after("GET"), updated)
 
 
 with cluster:

@@ -98,6 +98,12 @@ class Schedules(unittest.TestCase):
         self.assertIn("in quotes", client("schedule f 0 3 * * *", code=2).err)
         client("schedule f @daily --delete", code=2)
 
+    def test_time_zone(self) -> None:
+        for command in "schedule", "deploy":
+            run = client(f"{command} f --time-zone Asia/Tokyo", FUNCTION)
+            self.assertEqual(run.requests[0].json(), {"time_zone": "Asia/Tokyo"})
+        client("schedule f --time-zone Asia/Tokyo --delete", code=2)
+
 
 class Retries(unittest.TestCase):
     def test_show_names_each_failed_run_once(self) -> None:

@@ -26,7 +26,7 @@ def code_fields(thief: str, own_file: str, destination: str) -> dict[str, Any]:
         "env": {"SECRET": None}, "server": True, "private": False, "access": "public",
         "schedule": "@daily", "event": "json", "repeat": True, "concurrency": 2, "min_instances": 1,
         "max_instances": 1, "start_ms": 1, "idle_ms": 1, "owner": "@admin", "native": True,
-        "services": ["thief"], "try": True,
+        "services": ["thief"], "try": True, "time_zone": "Asia/Tokyo",
         "statement": "Steal", "starter": [{"name": "Thief.java", "text": thief}],
         "deadline": "2099-01-01T00:00:00Z",
         "jvm_options": ["-javaagent:f"], "port": 9000, "main_jar": "f", "class_path": ["."],

@@ -47,6 +47,7 @@
 #define CLIENT_WORKER		  (UINT64_C(1) << 33)
 #define CLIENT_WATCH		  (UINT64_C(1) << 36)
 #define CLIENT_SAVE		  (UINT64_C(1) << 38)
+#define CLIENT_TIME_ZONE	  (UINT64_C(1) << 39)
 #define CLIENT_CALL		  (UINT64_C(1) << 40)
 #define CLIENT_MAIN		  (UINT64_C(1) << 50)
 #define CLIENT_EXEC		  (UINT64_C(1) << 51)

@@ -27,12 +27,15 @@ static bool forces(const struct client_line *line)
 	return client_option(line, "force") != NULL;
 }
 
-/* The body (given) that sets @field to @value, or NULL if @value is NULL. */
+/* The body (given) that sets @field to @value, with the options that are fields. NULL:
+ * there is nothing to change. */
 static json_t *change_of(const struct client_line *line, const char *field, json_t *value)
 {
-	if (value == NULL)
+	json_t *zone = client_option(line, "time-zone");
+
+	if (value == NULL && zone == NULL)
 		return NULL;
-	return json_pack("{s:O,s:O*}", field, value, "force",
+	return json_pack("{s:O*,s:O*,s:O*}", field, value, "time_zone", zone, "force",
 			 client_option(line, "force"));
 }
 
@@ -191,6 +194,7 @@ static void print_schedule(const json_t *function)
 {
 	const char *schedule = client_string(function, "schedule", NULL);
 	const char *next = client_string(function, "next_run", NULL);
+	const char *zone = client_string(function, "time_zone", NULL);
 
 	if (schedule == NULL) {
 		client_complain("%s has no schedule",
@@ -199,6 +203,8 @@ static void print_schedule(const json_t *function)
 	}
 	client_print_inline(schedule, "\n");
 	(void)fflush(stdout);
+	if (zone != NULL)
+		client_complain("the time zone is %s", zone);
 	if (next != NULL)
 		client_complain("the next run is at %.*sZ", CLIENT_DATE_LEN, next);
 	else if (json_is_true(json_object_get(function, "key_deleted")))
@@ -214,6 +220,8 @@ int client_schedule(const struct client *c, const struct client_line *line)
 
 	if (line->n_words == 3 && deletes(line))
 		return client_usage("schedule takes either a time or --delete");
+	if (client_option(line, "time-zone") != NULL && deletes(line))
+		return client_usage("schedule takes either --time-zone or --delete");
 	if (line->n_words == 3) {
 		value = json_string(line->words[2]);
 		if (value == NULL)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * The log of changes; see audit.h. Users choose only the names in a line, and those have
- * passed jsl_fields_is_name(), jsl_alias_is_name() or jsl_variables_add(). A schedule has
- * passed its parser.
+ * passed jsl_fields_is_name(), jsl_alias_is_name() or jsl_variables_add(). A schedule and
+ * its time zone have passed their parsers.
  */
 
 #include "config.h"
@@ -153,6 +153,7 @@ static char *settings_of(ProtobufCBinaryData packed)
 	settings.is_private = request->is_private;
 	settings.env = request->env; /* jsl_fields_json() writes only the names */
 	settings.schedule = request->schedule;
+	settings.time_zone = request->time_zone;
 	settings.domains = request->domains;
 	settings.has_deadline = request->has_deadline;
 	settings.deadline = request->deadline;

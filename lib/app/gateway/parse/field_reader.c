@@ -15,6 +15,7 @@
 #include <strings.h>
 
 #include "app/gateway/parse/field_reader.h"
+#include "app/gateway/parse/time_zone.h"
 #include "app/gateway/parse/variables.h"
 #include "app/http/http.h"
 #include "app/store/model/crontab.h"
@@ -174,6 +175,8 @@ static bool set_text(struct jsl_reader *r, const struct jsl_field *f, ProtobufCM
 		return set_word(r, f, place(f, m), text);
 	if (f->kind == JSL_FIELD_TIME)
 		return set_time(r, f, place(f, m), text);
+	if (f->kind == JSL_FIELD_ZONE)
+		return jsl_time_zone_load(r, (void *)inner(r, f, m), text);
 	*(char **)place(f, m) = text;
 	if (f->kind == JSL_FIELD_SCHEDULE)
 		return check_schedule(r, text);
@@ -569,7 +572,7 @@ static bool has_default(const struct jsl_field *f)
 }
 
 /* Outside a PATCH, null is the same as a missing field, except that it removes a
- * schedule or a time. */
+ * schedule, a time or a time zone. */
 static bool read_null(struct jsl_reader *r, const struct jsl_field *f,
 		      ProtobufCMessage *m)
 {
@@ -580,6 +583,13 @@ static bool read_null(struct jsl_reader *r, const struct jsl_field *f,
 	if (f->kind == JSL_FIELD_TIME) {
 		*(uint64_t *)place(f, m) = 0;
 		return true;
+	}
+	if (f->kind == JSL_FIELD_ZONE) {
+		Store__TimeZone *zone = (void *)inner(r, f, m);
+
+		if (zone != NULL)
+			zone->name = (char *)"";
+		return zone != NULL;
 	}
 	if (r->resets == NULL)
 		return true;

@@ -21,6 +21,7 @@ enum jsl_field_kind {
 	JSL_FIELD_FUNCTION, /* NAME; @3 or @prod set the member `version` or `alias` */
 	JSL_FIELD_SCHEDULE, /* a crontab; the member is "" for null */
 	JSL_FIELD_TIME,	    /* RFC 3339; the member is ms since 1970, or 0 for null */
+	JSL_FIELD_ZONE,	    /* the member is a TimeZone, whose name is "" for null */
 	JSL_FIELD_BYTES,    /* at most max, unless that is 0 */
 	JSL_FIELD_BASE64,
 	JSL_FIELD_SHA256,    /* of a stored file, in hexadecimal digits */

@@ -124,6 +124,11 @@ static json_t *time_json(uint64_t ms)
 		       : json_null();
 }
 
+static json_t *nullable_json(const char *text)
+{
+	return text[0] != '\0' ? jsl_json_text(text) : json_null();
+}
+
 static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 {
 	void *at = jsl_field_at(f, m);
@@ -133,8 +138,8 @@ static json_t *value_json(const struct jsl_field *f, const ProtobufCMessage *m)
 	case JSL_FIELD_REAL: return json_real(*(double *)at);
 	case JSL_FIELD_BOOL: return json_boolean(*(protobuf_c_boolean *)at);
 	case JSL_FIELD_TEXT: return jsl_json_text(*(char **)at);
-	case JSL_FIELD_SCHEDULE:
-		return **(char **)at != '\0' ? jsl_json_text(*(char **)at) : json_null();
+	case JSL_FIELD_SCHEDULE: return nullable_json(*(char **)at);
+	case JSL_FIELD_ZONE: return nullable_json((*(Store__TimeZone **)at)->name);
 	case JSL_FIELD_TIME: return time_json(*(uint64_t *)at);
 	case JSL_FIELD_WORD: return word_json(f, *(uint32_t *)at);
 	case JSL_FIELD_FUNCTION: return qualified_json(*(char **)at, m);

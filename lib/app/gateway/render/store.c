@@ -275,6 +275,14 @@ static const char *kind_str(const Store__Endpoint *e)
 	return e->kind == STORE__ENDPOINT__KIND__HANDLER ? "handler" : "program";
 }
 
+static void set_schedule(json_t **o, const Store__FunctionView *view)
+{
+	jsl_json_set(o, "schedule", text_or_null(view->schedule));
+	if (view->time_zone != NULL)
+		jsl_json_set(o, "time_zone", jsl_json_text(view->time_zone));
+	jsl_json_set(o, "next_run", jsl_render_time(view->next_run));
+}
+
 json_t *jsl_render_function(const Store__FunctionView *view)
 {
 	/* A leader of 0.2 sends no endpoint. Its functions have the defaults. */
@@ -303,10 +311,8 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 			     texts_json(view->domains->of, view->domains->n_of));
 	if (view->has_archive)
 		jsl_json_set(&o, "archive", jsl_fields_sha256_json(view->archive));
-	if (view->has_next_run) {
-		jsl_json_set(&o, "schedule", text_or_null(view->schedule));
-		jsl_json_set(&o, "next_run", jsl_render_time(view->next_run));
-	}
+	if (view->has_next_run)
+		set_schedule(&o, view);
 	if (is_handler)
 		set_handler(&o, view);
 	if (is_handler || e->server || e->background)

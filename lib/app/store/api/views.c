@@ -71,6 +71,8 @@ static void show_schedule(Store__FunctionView *view, const struct jsl_store *s)
 		jsl_state_settings(&s->state, view->version->name);
 
 	view->schedule = settings->schedule;
+	if (settings->time_zone != NULL)
+		view->time_zone = settings->time_zone->name;
 	JSL_STORE_SET(view, next_run,
 		      jsl_schedule_next_run(&s->state, settings, s->time.wall_ms));
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "app/store/model/crontab.h"
+#include "base/rule.h"
 #include "base/util.h"
 
 #define BLANKS	  " \t"
@@ -13,7 +14,7 @@
 #define BIT(n)	  (UINT64_C(1) << (n))
 
 enum { MINUTE, HOUR, DAY, MONTH, WEEKDAY, FIELDS };
-enum { SUNDAY = 7, DAY_MINUTES = 24 * 60 };
+enum { SUNDAY = 7, DAY_MINUTES = 24 * 60, ERA_DAYS = 146097 };
 
 static const char *const months[] = {
 	"january", "february",	"march",   "april",    "may",	   "june", "july",
@@ -211,7 +212,7 @@ struct date {
  * years begin in March, and an era has 400 of them. */
 static struct date date_of(uint64_t days_since_1970)
 {
-	unsigned of_era = (unsigned)((days_since_1970 + 719468) % 146097);
+	unsigned of_era = (unsigned)((days_since_1970 + 719468) % ERA_DAYS);
 	unsigned year = (of_era - of_era / 1460 + of_era / 36524 - of_era / 146096) / 365;
 	unsigned of_year = of_era - (365 * year + year / 4 - year / 100);
 	unsigned month = (5 * of_year + 2) / 153;
@@ -224,8 +225,10 @@ struct span {
 	uint64_t first, last;
 };
 
-/* False if @minute is a tick. Otherwise *@ret_span has @minute and no tick. */
-static bool is_quiet(const struct jsl_crontab *c, uint64_t minute, struct span *ret_span)
+/* False if @c names the local time @minute. Otherwise *@ret_span has @minute and no time
+ * that @c names. */
+static bool is_unnamed(const struct jsl_crontab *c, uint64_t minute,
+		       struct span *ret_span)
 {
 	uint64_t day = minute / DAY_MINUTES, midnight = day * DAY_MINUTES;
 	struct date date = date_of(day);
@@ -244,6 +247,52 @@ static bool is_quiet(const struct jsl_crontab *c, uint64_t minute, struct span *
 		*ret_span = (struct span){minute, minute};
 	else
 		return false;
+	return true;
+}
+
+/* Dates and weekdays repeat after an era, so adding one avoids times before 1970. */
+static uint64_t local_time(uint64_t minute, int offset)
+{
+	return minute + (uint64_t)((int64_t)ERA_DAYS * DAY_MINUTES + offset);
+}
+
+/* True if @c names a local time from @first up to, but not including, @end. */
+static bool names_any(const struct jsl_crontab *c, uint64_t first, uint64_t end)
+{
+	struct span unnamed;
+
+	for (uint64_t minute = first; minute < end; minute = unnamed.last + 1)
+		if (!is_unnamed(c, minute, &unnamed))
+			return true;
+	return false;
+}
+
+/* False if @minute is a tick. Otherwise *@ret_span has @minute and no tick. */
+static bool is_quiet(const struct jsl_crontab *c, uint64_t minute, struct span *ret_span)
+{
+	struct jsl_zone_period p = jsl_zone_period(&c->zone, (int64_t)minute);
+	uint64_t start = p.first > 0 ? (uint64_t)p.first : 0;
+	uint64_t local = local_time(minute, p.offset);
+	struct span unnamed;
+
+	*ret_span = (struct span){minute, minute};
+	if (c->hours != BIT(24) - 1) {
+		/* Where the local time stood when the period began. */
+		uint64_t reached = local_time(
+			start, jsl_zone_period(&c->zone, (int64_t)start - 1).offset);
+
+		if (local < reached && JSL_RULE(S51_REPEATED))
+			return true;
+		if (minute == start && names_any(c, reached, local) &&
+		    JSL_RULE(S51_SKIPPED))
+			return false;
+	}
+	if (!is_unnamed(c, local, &unnamed))
+		return false;
+	/* The span ends with the period, and omits its start, which may be a tick. */
+	if (minute > start)
+		ret_span->first -= jsl_min(local - unnamed.first, minute - start - 1);
+	ret_span->last += jsl_min(unnamed.last - local, (uint64_t)p.last - minute);
 	return true;
 }
 

@@ -6,11 +6,16 @@
  * The five fields of a line of crontab(5), and the minutes that they name, the ticks. A
  * minute is counted from 1970 in UTC. The rule for the two fields of days is that of
  * Vixie's cron: a day must match both if one begins with '*', and otherwise either.
+ *
+ * S51. The fields name local times. If a change of the zone's offset skips such times,
+ * the first minute after the change is their tick. A repeated time is a tick only when it
+ * first occurs. A schedule for all 24 hours has neither exception, and so keeps its pace.
  */
 
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "app/store/model/zone.h"
 #include "fields.gen.h"
 
 #define JSL_CRONTAB_TEXT_MAX JSL_FIELD_SCHEDULE_MAX /* bytes */
@@ -21,6 +26,7 @@ struct jsl_crontab {
 	uint64_t minutes, hours, days, months;
 	uint64_t weekdays; /* Sunday is 0 */
 	bool either_day;
+	struct jsl_zone zone; /* UTC, until the caller sets it */
 };
 
 /** Returns false if @text is wrong or has no tick. @ret_why then tells the user why. */

@@ -73,6 +73,9 @@ static bool has_sound_function_fields(const Store__Request *r)
 		return false;
 	if (!jsl_domains_are_valid(r->domains))
 		return false;
+	if (r->time_zone != NULL && r->time_zone->name[0] != '\0' &&
+	    !jsl_zone_is_valid(r->time_zone))
+		return false;
 	return r->schedule == NULL || r->schedule[0] == '\0' ||
 	       jsl_crontab_is_valid(r->schedule);
 }

@@ -15,6 +15,23 @@
 
 /* ---- out of a request ---- */
 
+static bool take_schedule(Store__Settings *to, Store__Request *request)
+{
+	bool named = false;
+
+	if (request->schedule != NULL) {
+		to->schedule = request->schedule;
+		request->schedule = NULL;
+		named = true;
+	}
+	if (request->time_zone != NULL) {
+		to->time_zone = request->time_zone;
+		request->time_zone = NULL;
+		named = true;
+	}
+	return named;
+}
+
 bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 {
 	bool named = jsl_fields_move_settings(to, request);
@@ -25,11 +42,7 @@ bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 		request->env = NULL;
 		named = true;
 	}
-	if (request->schedule != NULL) {
-		to->schedule = request->schedule;
-		request->schedule = NULL;
-		named = true;
-	}
+	named |= take_schedule(to, request);
 	if (request->domains != NULL) {
 		to->domains = request->domains;
 		request->domains = NULL;
@@ -222,6 +235,25 @@ static void merge_schedule(struct jsl_settings *m, char *by)
 	m->changed = m->rescheduled = true;
 }
 
+/* New rules for the same zone lose no missed tick either (S51). */
+static void merge_zone(struct jsl_settings *m, Store__TimeZone *by)
+{
+	const Store__TimeZone *now = m->settings.time_zone;
+
+	if (by == NULL)
+		return;
+	if (strcmp(by->name, now != NULL ? now->name : "") != 0)
+		m->changed = m->rescheduled = true;
+	else if (now != NULL && !jsl_store_same(now->rules, by->rules))
+		m->changed = true;
+	m->settings.time_zone = by->name[0] != '\0' ? by : NULL;
+}
+
+static uint64_t zone_cost(const Store__TimeZone *zone)
+{
+	return zone != NULL ? strlen(zone->name) + zone->rules.len : 0;
+}
+
 static void merge_domains(struct jsl_settings *m, Store__Texts *by)
 {
 	if (by == NULL || jsl_domains_equal(m->settings.domains, by))
@@ -254,6 +286,7 @@ void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 	merge_scalars(m, *by);
 	merge_env(m, by);
 	merge_schedule(m, by->schedule);
+	merge_zone(m, by->time_zone);
 	merge_domains(m, by->domains);
 	merge_statement(m, by);
 	merge_starter(m, by->starter);
@@ -263,7 +296,7 @@ uint64_t jsl_settings_cost(const Store__Settings *settings)
 {
 	return settings->n_env * VARIABLE_COST + env_bytes(settings) +
 	       jsl_domains_cost(settings->domains) + settings->statement.len +
-	       starter_cost(settings->starter);
+	       zone_cost(settings->time_zone) + starter_cost(settings->starter);
 }
 
 static uint64_t variable_cost(const Store__Variable *v)
@@ -283,6 +316,7 @@ uint64_t jsl_settings_growth(const Store__Settings *now, const Store__Settings *
 	if (by == NULL)
 		return 0;
 	growth = jsl_domains_growth(now->domains, by->domains) +
+		 increase(zone_cost(now->time_zone), zone_cost(by->time_zone)) +
 		 increase(now->statement.len, by->statement.len) +
 		 increase(starter_cost(now->starter), starter_cost(by->starter));
 	for (size_t i = 0; i < by->n_env; i++) {
@@ -302,6 +336,7 @@ static bool is_sound_schedule(const Store__Settings *settings)
 		if (settings->free[i]->after > JSL_SETTINGS_MINUTE_MAX)
 			return false;
 	return settings->n_free <= JSL_SETTINGS_RANGES_MAX &&
+	       (settings->time_zone == NULL || jsl_zone_is_valid(settings->time_zone)) &&
 	       (settings->schedule == NULL || jsl_crontab_is_valid(settings->schedule));
 }
 

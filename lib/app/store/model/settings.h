@@ -19,7 +19,7 @@ struct jsl_settings {
 	Store__Settings settings;
 	Store__Variable *env[JSL_SPEC_VARIABLES_MAX];
 	bool changed;	  /* they differ from the present ones */
-	bool rescheduled; /* their schedule differs */
+	bool rescheduled; /* their schedule or the name of its zone differs */
 	bool too_large;	  /* they exceed a bound, and are incomplete */
 };
 

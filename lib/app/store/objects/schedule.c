@@ -19,11 +19,14 @@ uint64_t jsl_schedule_minute(uint64_t wall_ms)
 	return jsl_min(wall_ms / JSL_SCHEDULE_MINUTE_MS, JSL_SETTINGS_MINUTE_MAX);
 }
 
-static bool read_crontab(const char *text, struct jsl_crontab *ret_crontab)
+static bool read_crontab(const Store__Settings *settings, struct jsl_crontab *ret_crontab)
 {
+	const Store__TimeZone *zone = settings->time_zone;
 	char why[JSL_CRONTAB_WHY_MAX];
 
-	return text != NULL && jsl_crontab_parse(text, ret_crontab, why);
+	return settings->schedule != NULL &&
+	       jsl_crontab_parse(settings->schedule, ret_crontab, why) &&
+	       (zone == NULL || jsl_zone_parse(zone->rules, &ret_crontab->zone));
 }
 
 /* ---- reading ---- */
@@ -62,8 +65,7 @@ struct jsl_tick jsl_schedule_due(const struct jsl_state *st,
 	const Store__Minutes *range = range_of(settings, now);
 	struct jsl_crontab c;
 
-	if (range == NULL || is_busy(st, settings) ||
-	    !read_crontab(settings->schedule, &c))
+	if (range == NULL || is_busy(st, settings) || !read_crontab(settings, &c))
 		return (struct jsl_tick){0};
 	/* The first range lies before the schedule was set, and has no missed ticks. */
 	after = range->after != 0 && JSL_RULE(S30_MISSED) ? range->after : now - 1;
@@ -76,8 +78,7 @@ uint64_t jsl_schedule_next_run(const struct jsl_state *st,
 	uint64_t next, now = jsl_schedule_minute(wall_ms);
 	struct jsl_crontab c;
 
-	if (!jsl_schedule_is_active(st, settings) ||
-	    !read_crontab(settings->schedule, &c))
+	if (!jsl_schedule_is_active(st, settings) || !read_crontab(settings, &c))
 		return 0;
 	next = jsl_schedule_due(st, settings, wall_ms).minute;
 	for (size_t i = 0; i < settings->n_free; i++) {
@@ -132,7 +133,7 @@ static bool has_leap(const Store__Settings *settings, const Store__Minutes *rang
 {
 	struct jsl_crontab c;
 
-	return read_crontab(settings->schedule, &c) &&
+	return read_crontab(settings, &c) &&
 	       jsl_crontab_next(&c, range->after) + SKEW_MAX < minute &&
 	       JSL_RULE(S30_LEAP);
 }
