@@ -12,6 +12,7 @@ dist_docguides_DATA = \
 	%D%/guides/hibernation.md \
 	%D%/guides/jobs.md \
 	%D%/guides/lambda.md \
+	%D%/guides/macos-windows.md \
 	%D%/guides/products.md \
 	%D%/guides/projects.md \
 	%D%/guides/releases.md \
