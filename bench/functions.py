@@ -11,6 +11,7 @@ median of the rounds. The parts:
     warm   wrk with 64 connections and with one, after a warm-up. One peer
     lambda wrk posts a small JSON object to a handler for AWS Lambda, which maps it to a class
            and back. Beside it, an HttpHandler that reads the body without parsing it
+    access warm calls of one instance: plain, with the access log, and with a password
     cold   the first call of a new function, beside a new source through /compileandrun.
            Three peers that have built their class archives, so most first calls find a
            worker that has not compiled the function
@@ -88,11 +89,11 @@ def verdict(what: str, value: float, must: float | None, goal: float | None,
                   f"{'<=' if most else '>='} {target} ({value:.2f})")
 
 
-def load(server: Server, path: str, seconds: int) -> Figures:
+def load(server: Server, path: str, seconds: int, *options: str) -> Figures:
     before = server.cpu_times()
-    many = wrk.run(seconds, 64, server.url(path))
+    many = wrk.run(seconds, 64, server.url(path), *options)
     cpu_us = server.cpu_s_since(before) / (many["rate"] * seconds) * 1e6
-    one = wrk.run(seconds, 1, server.url(path))
+    one = wrk.run(seconds, 1, server.url(path), *options)
     return {"rate": many["rate"], "p99": many["p99"], "cpu": cpu_us, "p50": one["p50"] * 1000,
             "failed": many["failed"] + one["failed"]}
 
@@ -152,6 +153,36 @@ def lambda_handler(args: argparse.Namespace) -> None:
         lab.row(name, f"{rate:.0f}", f"{sum(r[name]['failed'] for r in rounds):.0f}")
     verdict("RequestHandler / HttpHandler", rates["RequestHandler"] / rates["HttpHandler"], 0.7,
             None)
+
+
+def access(args: argparse.Namespace) -> None:
+    """Neither setting restarts the instance, so the same JVM serves all three variants."""
+    cluster, function, password = Cluster(1), "/functions/hello", "password-of-the-benchmark"
+    path = cluster.deploy("hello", concurrency=16, max_instances=1, access="public")
+    visitor = cluster.with_password(password)
+
+    def measure(name: str) -> Figures:
+        cluster.ok("PUT", function, {"access_log": name == "access log"})
+        if name != "password":
+            return load(cluster, path, args.i)
+        cluster.ok("PUT", f"{function}/password", {"password": password})
+        cluster.expect(401, "GET", path)
+        visitor.ok("GET", path)
+        header = f"Authorization: {visitor.headers['Authorization']}"
+        figures = load(cluster, path, args.i, "-H", header)
+        cluster.ok("DELETE", f"{function}/password")
+        return figures
+
+    wrk.run(WARM_UP_S, 64, cluster.url(path))
+    names = "plain", "access log", "password"
+    rounds = [{name: measure(name) for name in names} for _ in range(args.n)]
+    if '"access"' not in cluster.ok("GET", f"{function}/logs").text:
+        raise SystemExit("functions.py: the access log is empty")
+    cluster.close()
+    mid = print_loads(rounds)
+    for name in names[1:]:
+        verdict(f"rate with the {name} / plain", mid[name]["rate"] / mid["plain"]["rate"],
+                0.8, 0.95)
 
 
 def fresh(source: str) -> str:
@@ -288,7 +319,7 @@ def builds(args: argparse.Namespace) -> None:
         cluster.close()
 
 
-PARTS = {"warm": warm, "lambda": lambda_handler, "cold": cold, "idle": idle,
+PARTS = {"warm": warm, "lambda": lambda_handler, "access": access, "cold": cold, "idle": idle,
          "neighbours": neighbours, "builds": builds}
 
 

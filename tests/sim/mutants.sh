@@ -674,6 +674,7 @@ G3 G6 G8 Q10 S21 W18|they define events, metadata and reports, and guard nothing
 Q1 Q5 Q12 Q16 L15 L19 L20 S10 S36|they are whole mechanisms, not conditions that a switch could remove
 Q8 L34 L39|they are refusals, which their tests provoke directly
 S47|it depends on no order of events, and tests/integration/services checks it on a real cluster
+W31 W32|they concern HTTP requests, which tests/integration/api sends to a real cluster
 L17|it has several bounds, whose sum the simulator of the journal checks after each step (J5)
 G7 S35 W4 W6 W7 W12 W13 W17 W19 W21 W22 W27 F5 F6 F7|they concern sockets, files and sandboxes, which no simulator has
 V1 V5 V7|they concern records, directories, sizes and moves, which tests/integration/volumes checks on real disks

@@ -153,6 +153,31 @@ START_TEST(w13_a_server_has_instances_as_long_as_hosting)
 }
 END_TEST
 
+/* A gateway that has lost its link may still have an endpoint without the hash. */
+START_TEST(w31_an_older_gateway_gets_no_function_with_a_password)
+{
+	struct sim_node *gateway = &sim.nodes[PEERS];
+	struct sim_draft *d;
+
+	begin();
+	EXPECT(with_access(named(KIND(DEPLOY), NULL, "open"), ACCESS(PUBLIC)), OK);
+	d = with_access(named(KIND(DEPLOY), NULL, "f"), ACCESS(PUBLIC));
+	JSL_STORE_SET(&d->request, password_hash,
+		      ((ProtobufCBinaryData){1, (uint8_t *)"x"}));
+	EXPECT(d, OK);
+	EXPECT(keyless_call("f"), OK);
+	sim_crash(gateway);
+	gateway->omits_format = true;
+	sim_start(gateway);
+	PASS(3000);
+	EXPECT(keyless_call("open"), OK);
+	EXPECT(keyless_call("f"), FORBIDDEN);
+	ck_assert_ptr_nonnull(jsl_catalog_find(sim_catalog(gateway), "open", 0));
+	ck_assert_ptr_null(jsl_catalog_find(sim_catalog(gateway), "f", 0));
+	sim_deinit();
+}
+END_TEST
+
 START_TEST(s24_a_caller_without_a_key_only_calls_public_functions)
 {
 	static const Store__RpcRequest__Kind others[] = {
@@ -395,6 +420,7 @@ SUITE_MAIN("functions in the store", s24_settings_outlive_versions_and_restarts,
 	   s24_public_and_minimums_last_as_long_as_hosting,
 	   w13_a_server_has_instances_as_long_as_hosting,
 	   s24_a_caller_without_a_key_only_calls_public_functions,
+	   w31_an_older_gateway_gets_no_function_with_a_password,
 	   s25_others_give_only_the_input_and_the_time, s25_others_get_only_the_answer,
 	   s25_others_get_no_live_output, the_handler_belongs_to_its_sources,
 	   refuses_fields_that_would_not_count, w10_new_fields_wait_for_the_last_voter,

@@ -66,8 +66,9 @@ def check(tables: Tables, source: Path) -> None:
         for field in fields:
             for message in messages_of(field):
                 check_member(field, message, messages[message].get(field.member))
-    # The field `function` also fills the members `version` and `alias`.
-    declared = {field.member for field in tables["request"]} | {"version", "alias"}
+    # The field `function` also fills the members `version` and `alias`. A password has a route of
+    # its own, so that no client can send or read a hash.
+    declared = {field.member for field in tables["request"]} | {"version", "alias", "password_hash"}
     for name in messages["Request"]:
         if name not in declared:
             raise SchemaError(f"Request.{name} in store.proto has no field")

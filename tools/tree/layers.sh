@@ -41,7 +41,7 @@ lib/app/http         | base                                        | libc event 
 lib/app/daemon       | base files store http                       | libc event
 lib/app/peer         | base files store functions volumes disk logs transfer http daemon | libc event protobuf
 lib/app/gateway/history | base                                     | pure
-lib/app/gateway      | base store functions logs transfer sheet http daemon peer gateway | libc event jansson openssl zlib
+lib/app/gateway      | base store functions disk logs transfer sheet http daemon peer gateway | libc event jansson openssl zlib
 lib/app/client       | base store/backup sheet                     | libc jansson curl openssl
 bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event

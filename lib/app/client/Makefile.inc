@@ -45,6 +45,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/keys.c \
 	%D%/commands/login.c \
 	%D%/commands/logs.c \
+	%D%/commands/password.c \
 	%D%/commands/run.c \
 	%D%/commands/settings.c \
 	%D%/commands/snapshots.c %D%/commands/snapshots.h \

@@ -280,6 +280,13 @@ static const struct command {
 	 "interrupt the command. Exit with 1 if a result is still outdated.",
 	 .topic = RUN, .summary = "Grade the submissions again after changing a task",
 	 .example = "regrade homework-1"},
+	{"password", client_password, 1, 1, 0, CLIENT_RETRY | CLIENT_DELETE,
+	 " NAME", "password takes only a function, and then asks for the password",
+	 "Put HTTP Basic authentication in front of a public function. The password comes\n"
+	 "from a prompt or standard input. Visitors can enter any user name. The owner's\n"
+	 "API key and admin tokens work without the password; other API keys are refused.",
+	 .topic = ACCESS, .summary = "Protect a public function with a password",
+	 .example = "password dashboard\npassword dashboard --delete"},
 	{"login", client_login, 0, 2, 0, 0,
 	 " [NAME] [URL]", "login takes a name and a URL: login prod https://jsl.example.org",
 	 "Check an API key or admin token, save it, and make its gateway the default.\n"

@@ -55,13 +55,18 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/functions/instances.c %D%/functions/instances.h \
 	%D%/functions/log_merge.c %D%/functions/log_merge.h \
 	%D%/functions/named_function.c %D%/functions/named_function.h \
+	%D%/functions/password.c %D%/functions/password.h \
 	%D%/functions/release.c %D%/functions/release.h \
 	%D%/functions/results.c %D%/functions/results.h \
 	%D%/functions/successors.c %D%/functions/successors.h \
 	%D%/functions/worker_query.c %D%/functions/worker_query.h \
 	%D%/history/history.c %D%/history/history.h \
 	%D%/invoke/access.c %D%/invoke/access.h \
+	%D%/invoke/access_log.c %D%/invoke/access_log.h \
 	%D%/invoke/call.c %D%/invoke/call.h \
+	%D%/invoke/duration.h \
+	%D%/invoke/guesses.c %D%/invoke/guesses.h \
+	%D%/invoke/hasher.c %D%/invoke/hasher.h \
 	%D%/invoke/header_values.c %D%/invoke/header_values.h \
 	%D%/invoke/headers.c %D%/invoke/headers.h \
 	%D%/invoke/hosts.c %D%/invoke/hosts.h \
@@ -69,6 +74,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/invoke/invoker.c %D%/invoke/invoker.h \
 	%D%/invoke/markers.c %D%/invoke/markers.h \
 	%D%/invoke/notes.c %D%/invoke/notes.h \
+	%D%/invoke/passwords.c %D%/invoke/passwords.h \
 	%D%/invoke/services.c %D%/invoke/services.h \
 	%D%/invoke/streams.c %D%/invoke/streams.h \
 	%D%/jobs/compileandrun.c %D%/jobs/compileandrun.h \

@@ -21,9 +21,12 @@
 #include "app/gateway/gateway.h"
 #include "app/gateway/history/history.h"
 #include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/access_log.h"
+#include "app/gateway/invoke/hasher.h"
 #include "app/gateway/invoke/hosts.h"
 #include "app/gateway/invoke/invoker.h"
 #include "app/gateway/invoke/notes.h"
+#include "app/gateway/invoke/passwords.h"
 #include "app/gateway/invoke/streams.h"
 #include "app/gateway/render/json.h"
 #include "app/gateway/routes.h"
@@ -255,7 +258,11 @@ static bool init_calls(struct jsl_gateway *g)
 	jsl_streams_init(g);
 	g->notes = jsl_notes_new(catalog, &g->cluster);
 	g->refusals = jsl_refusals_new(g->base, g->store_client, &g->counts);
-	return g->notes != NULL && g->refusals != NULL;
+	g->access_log = jsl_access_log_new(g);
+	g->hasher = jsl_hasher_new(g->base);
+	g->passwords = jsl_passwords_new(g);
+	return g->notes != NULL && g->refusals != NULL && g->access_log != NULL &&
+	       g->hasher != NULL && g->passwords != NULL;
 }
 
 static bool init_page(struct jsl_gateway *g, const struct jsl_gateway_opts *opts)
@@ -381,6 +388,9 @@ void jsl_gateway_free(struct jsl_gateway *g)
 	jsl_sampler_free(g->sampler);
 	jsl_invoker_free(g->invoker);
 	jsl_notes_free(g->notes);
+	jsl_access_log_free(g->access_log);
+	jsl_hasher_free(g->hasher);
+	jsl_passwords_free(g->passwords);
 	jsl_refusals_free(g->refusals);
 	jsl_streams_deinit(g);
 	jsl_counts_deinit(&g->counts);
@@ -404,6 +414,7 @@ void jsl_gateway_drain(struct jsl_gateway *g, void (*fn)(void *arg), void *arg)
 {
 	jsl_http_drain(g->http, fn, arg);
 	jsl_exchange_drain(g);
+	jsl_access_log_flush(g->access_log);
 }
 
 int jsl_gateway_set_network(struct jsl_gateway *g, const struct jsl_conf_list *network)

@@ -28,6 +28,7 @@
 #include "app/gateway/functions/function_logs.h"
 #include "app/gateway/functions/functions.h"
 #include "app/gateway/functions/instances.h"
+#include "app/gateway/functions/password.h"
 #include "app/gateway/functions/release.h"
 #include "app/gateway/functions/results.h"
 #include "app/gateway/invoke/access.h"
@@ -90,6 +91,10 @@ const struct jsl_route jsl_routes[] = {
 	 .api = jsl_api_regrade},
 	{JSL_HTTP_DELETE, "/functions/{name}", JSL_HTTP_KEYS,
 	 .api = jsl_api_delete_function},
+	{JSL_HTTP_PUT, "/functions/{name}/password", JSL_HTTP_KEYS,
+	 .api = jsl_api_put_password},
+	{JSL_HTTP_DELETE, "/functions/{name}/password", JSL_HTTP_KEYS,
+	 .api = jsl_api_delete_password},
 	{JSL_HTTP_GET, ALIASES, JSL_HTTP_KEYS, .api = jsl_api_aliases},
 	{JSL_HTTP_PUT, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_put_alias},
 	{JSL_HTTP_GET, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_alias},

@@ -133,6 +133,11 @@ bool jsl_http_is_call(const struct jsl_http_req *req)
 	return req->is_call;
 }
 
+const char *jsl_http_request_id(const struct jsl_http_req *req)
+{
+	return req->observer.request_id;
+}
+
 bool jsl_http_is_websocket(const struct jsl_http_req *req)
 {
 	return req->is_websocket;

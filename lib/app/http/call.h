@@ -21,6 +21,7 @@
 struct jsl_stream;
 
 #define JSL_HTTP_DOMAIN_MAX 189 /* bytes, so that a label of 63 fits before it */
+#define JSL_REQUEST_ID_LEN  32	/* hexadecimal digits */
 
 enum jsl_http_credential {
 	JSL_HTTP_NO_CREDENTIAL, /* where the server requires one */
@@ -60,17 +61,41 @@ struct jsl_http_target {
 	void *too_large_arg;
 };
 
+/** How an observed request has ended. */
+struct jsl_http_summary {
+	int status;	      /* 0: the connection was closed before the response */
+	const char *error;    /* see jsl_http_set_error(); or NULL */
+	uint64_t bytes;	      /* of the response's body */
+	uint64_t duration_us; /* from the end of the request's head */
+};
+
+/** Learns of the end of a request, even if the gate refuses it or does not claim it. */
+struct jsl_http_observer {
+	/* Called once. It may only read the head of @req. NULL: there is no observer. */
+	void (*on_end)(const struct jsl_http_observer *observer,
+		       const struct jsl_http_req *req,
+		       const struct jsl_http_summary *summary);
+	void *arg;
+	uint64_t version; /* as in struct jsl_http_target */
+	char request_id[JSL_REQUEST_ID_LEN +
+			1]; /* the server's refusals show it; or "" */
+};
+
 /** The decision of a gate. */
 struct jsl_http_pass {
 	int status;	    /* of the refusal; 0 admits the call */
 	const char *code;   /* of the refusal: a constant */
 	const char *detail; /* likewise, in ASCII */
+	const char *realm;  /* a 401 asks for Basic authentication (borrowed); or NULL */
+	uint32_t retry_s;   /* for the header Retry-After; 0: the default */
+	bool waits;	    /* undecided: ask again, at least after jsl_http_release() */
 	bool is_stranger;   /* the caller has no rights of its own */
 	/* The hash of the key that is charged for a stranger (borrowed), or NULL. */
 	const uint8_t *sponsor;
 	uint32_t calls_max; /* the most open calls of the charged key; 0: no such bound */
 	struct jsl_http_streaming streaming;
 	struct jsl_http_target target;
+	struct jsl_http_observer observer;
 };
 
 #define JSL_HTTP_REFUSAL(status_, code_, detail_) \
@@ -114,6 +139,15 @@ bool jsl_http_adds_cors(const struct jsl_http_req *req);
 /** True if one of the server's tokens occurs in @text. The time does not tell how nearly.
  */
 bool jsl_http_has_token(const struct jsl_http_req *req, struct jsl_bytes text);
+
+/** The request id that the observer of @req has (borrowed), or "". */
+const char *jsl_http_request_id(const struct jsl_http_req *req);
+
+/** Mark the response to a call as an error of jsl. @code is a constant. */
+void jsl_http_set_error(struct jsl_http_req *req, const char *code);
+
+/** Add the header WWW-Authenticate: Basic with a @realm, and Bearer with NULL. */
+void jsl_http_set_challenge(struct jsl_http_req *req, const char *realm);
 
 /** Add whole lines of headers to the answer. The caller has checked them. */
 void jsl_http_set_lines(struct jsl_http_req *req, struct jsl_bytes lines);

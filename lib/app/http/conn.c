@@ -188,8 +188,29 @@ static bool charge_connection(struct jsl_http__conn *c, const struct jsl_http_pa
 	return (!c->req.is_call || charge_call(c, pass->calls_max)) && charge_request(c);
 }
 
+static void observe(struct jsl_http_req *req, const struct jsl_http_observer *observer)
+{
+	req->observer = *observer;
+	if (req->began_us == 0)
+		req->began_us = jsl_now_us();
+}
+
+static void tell_observer(const struct jsl_http_req *req)
+{
+	const struct jsl_http_summary summary = {
+		.status = req->status,
+		.error = req->error,
+		.bytes = req->bytes_out,
+		.duration_us = jsl_now_us() - req->began_us,
+	};
+
+	req->observer.on_end(&req->observer, req, &summary);
+}
+
 static void release_request(struct jsl_http__conn *c)
 {
+	if (c->req.observer.on_end != NULL)
+		tell_observer(&c->req);
 	if (c->req.upload.is_stream)
 		jsl_http__upload_close(&c->req);
 	jsl_http__pump_close(&c->req);
@@ -223,6 +244,12 @@ static void begin_request(struct jsl_http__conn *c)
 		return;
 	}
 	c->req.is_call = ask_gate(&c->req, &pass);
+	if (pass.observer.on_end != NULL)
+		observe(&c->req, &pass.observer);
+	if (pass.waits) {
+		c->phase = JSL_HTTP__HELD;
+		return;
+	}
 	if (pass.status != 0) {
 		jsl_http__refuse_call(&c->req, &pass);
 		return;

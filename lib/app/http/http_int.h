@@ -166,6 +166,8 @@ struct jsl_http_req {
 
 	struct jsl_http_streaming streaming; /* from the pass of a call */
 	struct jsl_http_target target;	     /* likewise */
+	struct jsl_http_observer observer;   /* likewise */
+	uint64_t began_us;		     /* only with an observer */
 	bool is_websocket;
 	struct jsl_http__upload upload;
 	struct jsl_http__pump pump;
@@ -179,6 +181,8 @@ struct jsl_http_req {
 	bool owes_taken; /* the stream got bytes after the last call of taken */
 
 	int status;	     /* 0: the answer has not begun */
+	const char *error;   /* see jsl_http_set_error() */
+	uint64_t bytes_out;  /* of the body so far */
 	bool refused;	     /* the answer is the server's own */
 	bool has_content;    /* the method and the status allow a body */
 	bool keep_alive;     /* another request may follow */

@@ -274,6 +274,11 @@ static bool is_prefix(struct jsl_http__str text)
 	       consists_of(text, JSL_HTTP_PREFIX_MAX, "/-._~%@");
 }
 
+struct jsl_addr jsl_http_original_addr(const struct jsl_http_req *req)
+{
+	return jsl_http_is_from_proxy(req) ? find_client(req) : req->conn->from;
+}
+
 static void apply_headers(const struct jsl_http_req *req, struct jsl_http_original *o)
 {
 	struct jsl_http__str scheme = last_item(req, "X-Forwarded-Proto");

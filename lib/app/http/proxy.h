@@ -40,6 +40,9 @@ bool jsl_http_is_forwarded(const struct jsl_http_req *req);
  */
 bool jsl_http_is_local(const struct jsl_http_req *req);
 
+/** The client's address. Its port has no meaning. */
+struct jsl_addr jsl_http_original_addr(const struct jsl_http_req *req);
+
 void jsl_http_original(const struct jsl_http_req *req,
 		       struct jsl_http_original *ret_original);
 

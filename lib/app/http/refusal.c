@@ -155,16 +155,21 @@ static void set_allow(struct jsl_http_req *req)
 	jsl_http_set(req, "Allow", list);
 }
 
-static void set_headers(struct jsl_http_req *req, int status)
+static void set_headers(struct jsl_http_req *req, const struct jsl_http_pass *refusal)
 {
 	const struct jsl_http_route *route = req->match.route;
+	char retry_s[JSL_DECIMAL_MAX];
+	int status = refusal->status;
 
+	(void)jsl_decimal(jsl_max(refusal->retry_s, 1), retry_s);
 	if (status == 401)
-		jsl_http_set(req, "WWW-Authenticate", "Bearer");
+		jsl_http_set_challenge(req, refusal->realm);
 	else if (status == 405)
 		set_allow(req);
 	else if (status == 429 || status == 503)
-		jsl_http_set(req, "Retry-After", "1");
+		jsl_http_set(req, "Retry-After", retry_s);
+	if (req->observer.request_id[0] != '\0')
+		jsl_http_set(req, "JSL-Request-Id", req->observer.request_id);
 	/* A browser that shows the refusal would call the function for its icon. */
 	if (req->match.has_own_host)
 		jsl_http_set(req, "Content-Security-Policy", "default-src 'none'");
@@ -196,8 +201,7 @@ static void reply_problem(struct jsl_http_req *req, int status, const char *code
 
 	for (char *at = detail; (at = strpbrk(at, "\"\\")) != NULL;)
 		*at = '?';
-	if (req->is_call)
-		jsl_http_set(req, "JSL-Error", code);
+	jsl_http_set_error(req, code);
 	if (route != NULL && route->refuse != NULL) {
 		route->refuse(req, status, detail);
 		return;
@@ -209,30 +213,41 @@ static void reply_problem(struct jsl_http_req *req, int status, const char *code
 }
 
 /* @bound may be NULL. The headers that a handler has set are dropped. */
-static void refuse(struct jsl_http_req *req, int status, const char *code,
-		   const char *bound, char *detail)
+static void refuse(struct jsl_http_req *req, const struct jsl_http_pass *refusal,
+		   const char *bound)
 {
 	struct jsl_http *h = req->conn->http;
-	char line[BODY_MAX];
+	char line[BODY_MAX], detail[JSL_HTTP_DETAIL_MAX];
+	int status = refusal->status;
 
+	snprintf(detail, sizeof(detail), "%s", refusal->detail);
 	h->stats.refused++;
 	h->stats.malformed += status == 400 || status == 431;
 	jsl_log_write(&h->log, JSL_LOG_VERBOSE, "http", "refused: %d", status);
 	req->conn->phase = JSL_HTTP__HANDLING;
 	req->refused = true;
 	jsl_http__clear(req->conn->headers);
-	set_headers(req, status);
+	set_headers(req, refusal);
 	if (bound != NULL) {
 		snprintf(line, sizeof(line), "\"%s\";r=0;t=1", bound);
 		jsl_http_set(req, "RateLimit", line);
 	}
 	if (req->match.problems) {
-		reply_problem(req, status, code, detail);
+		reply_problem(req, status, refusal->code, detail);
 		return;
 	}
 	snprintf(line, sizeof(line), "%s%s%s", jsl_http_phrase(status),
 		 detail[0] != '\0' ? ": " : "", detail);
 	jsl_http_reply_text(req, status, line);
+}
+
+static void refuse_with(struct jsl_http_req *req, int status, const char *bound,
+			const char *detail)
+{
+	const struct jsl_http_pass refusal =
+		JSL_HTTP_REFUSAL(status, problem_code(req, status), detail);
+
+	refuse(req, &refusal, bound);
 }
 
 void jsl_http__refuse(struct jsl_http_req *req, int status)
@@ -251,20 +266,17 @@ void jsl_http__refuse(struct jsl_http_req *req, int status)
 		explain_431(req, detail);
 	else
 		snprintf(detail, sizeof(detail), "%s", reason(req, status));
-	refuse(req, status, problem_code(req, status), NULL, detail);
+	refuse_with(req, status, NULL, detail);
 }
 
 void jsl_http__refuse_call(struct jsl_http_req *req, const struct jsl_http_pass *pass)
 {
-	char detail[JSL_HTTP_DETAIL_MAX];
-
-	snprintf(detail, sizeof(detail), "%s", pass->detail);
-	refuse(req, pass->status, pass->code, NULL, detail);
+	refuse(req, pass, NULL);
 }
 
 void jsl_http__refuse_shortage(struct jsl_http_req *req, struct jsl_http_shortage *s)
 {
-	refuse(req, s->status, problem_code(req, s->status), s->bound, s->detail);
+	refuse_with(req, s->status, s->bound, s->detail);
 }
 
 bool jsl_http__take_or_refuse(struct jsl_http_req *req, enum jsl_resource resource,

@@ -122,6 +122,23 @@ void jsl_http_set_lines(struct jsl_http_req *req, struct jsl_bytes lines)
 	check(req, evbuffer_add(req->conn->headers, lines.data, lines.len));
 }
 
+void jsl_http_set_error(struct jsl_http_req *req, const char *code)
+{
+	req->error = code;
+	if (req->is_call)
+		jsl_http_set(req, "JSL-Error", code);
+}
+
+void jsl_http_set_challenge(struct jsl_http_req *req, const char *realm)
+{
+	char value[128] = "Bearer";
+
+	if (realm != NULL)
+		snprintf(value, sizeof(value), "Basic realm=\"%.64s\", charset=\"UTF-8\"",
+			 realm);
+	jsl_http_set(req, "WWW-Authenticate", value);
+}
+
 /* RFC 9110, 6.6.1. Formatting is slow, so all answers of a second share the text. */
 static const char *date(struct jsl_http *h)
 {
@@ -256,6 +273,7 @@ static void count_content(struct jsl_http_req *req, uint64_t len)
 	struct jsl_http__conn *c = req->conn;
 
 	c->unsent += len;
+	req->bytes_out += len;
 	if (c->unsent > JSL_HTTP_SMALL_BYTES && req->match.is_known)
 		jsl_charge_set(&c->answer, c->place.account, JSL_RESOURCE_ANSWERS,
 			       c->unsent);
@@ -433,6 +451,7 @@ void jsl_http__add_piece(struct jsl_http_req *req, struct jsl_bytes piece, bool 
 	if (piece.len == 0)
 		return;
 	req->conn->http->stats.bytes_out += piece.len;
+	req->bytes_out += piece.len;
 	begin_piece(req, piece.len);
 	add_bytes(req, piece.data, piece.len, borrows);
 	/* A copy behind a borrowed piece would get a buffer of that piece's size. */

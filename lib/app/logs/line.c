@@ -18,7 +18,7 @@
 static const char *const kinds[] = {
 	[FUNCTIONS__STREAM__STDOUT] = "stdout",	 [FUNCTIONS__STREAM__STDERR] = "stderr",
 	[FUNCTIONS__STREAM__START] = "start",	 [FUNCTIONS__STREAM__END] = "end",
-	[FUNCTIONS__STREAM__FAILED] = "failure",
+	[FUNCTIONS__STREAM__FAILED] = "failure", [FUNCTIONS__STREAM__ACCESS] = "access",
 };
 
 bool jsl_logs_key_init(struct jsl_logs_key *key, const char *name, uint64_t owner,

@@ -32,7 +32,8 @@ class Intended(NamedTuple):
 
 INTENDED = [
     Intended("the list of fields is longer", r"PUT /functions/refused",
-             r" (?:health_port|loopback_clients|plain_env|time_zone|volume|volume_mb)\b",
+             r" (?:access_log|background|health_port|loopback_clients|plain_env|time_zone|volume"
+             r"|volume_mb)\b",
              "is unknown; there are"),
     Intended("a key has a quota for volumes", r"/keys|GET /about",
              r'(?i)content-length: \d+|"volumes_mb":\d+,| volumes_mb\b', "volumes_mb"),

@@ -116,7 +116,7 @@ static const struct row {
 	{CLIENT_UPDATE, "reset", TEXTS, "FIELD",
 	 .help = "restore a default, as in: --reset memory-mb"},
 	{CLIENT_UPDATE, "remove-env", TEXTS, "VAR", .help = "remove an environment variable"},
-	{CLIENT_DELETE, "delete", FLAG, .help = "remove the named variables, the schedule or the alias"},
+	{CLIENT_DELETE, "delete", FLAG, .help = "remove the named variables, the schedule, alias or password"},
 	{CLIENT_DATA, "data", TEXT, "DATA", .words = "live|discarded|replaced",
 	 .help = "what to export: live, discarded (by the last failed release) or "
 		 "replaced (by the last import or restore)",

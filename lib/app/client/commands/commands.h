@@ -32,6 +32,7 @@ int client_schedule(const struct client *c, const struct client_line *line);
 int client_alias(const struct client *c, const struct client_line *line);
 int client_volumes(const struct client *c, const struct client_line *line);
 int client_volume(const struct client *c, const struct client_line *line);
+int client_password(const struct client *c, const struct client_line *line);
 int client_key(const struct client *c, const struct client_line *line);
 int client_keys(const struct client *c, const struct client_line *line);
 int client_revoke(const struct client *c, const struct client_line *line);

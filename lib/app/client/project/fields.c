@@ -36,6 +36,7 @@ static const struct {
 	{"environment", USE_ENV},
 	{"secrets", USE_ENV},
 	{"public", "write \"access\": \"public\""},
+	{"password", "set it with jsl-client password"},
 	{"url", USE_LOGIN},
 	{"gateway", USE_LOGIN},
 	{"token", USE_LOGIN},

@@ -47,6 +47,7 @@ bool jsl_aws_gate_invoke(void *arg, const struct jsl_http_req *req,
 	struct jsl_access a;
 
 	judge(b->gateway, req, &a);
+	jsl_access_admit(b->gateway, req, &a);
 	*ret_pass = jsl_access_pass(b->gateway, &a);
 	return true;
 }

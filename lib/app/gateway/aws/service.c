@@ -122,8 +122,7 @@ static void refuse(struct jsl_http_req *req, int status, const char *detail)
 static void send_error(struct jsl_exchange *x, int status, const char *code,
 		       const char *detail)
 {
-	if (jsl_http_is_call(x->req))
-		jsl_http_set(x->req, "JSL-Error", code);
+	jsl_http_set_error(x->req, code);
 	refuse(x->req, status, detail);
 	jsl_exchange_free(x);
 }

@@ -149,6 +149,8 @@ static char *settings_of(ProtobufCBinaryData packed)
 		return NULL;
 	settings.has_access = request->has_access;
 	settings.access = request->access;
+	settings.has_access_log = request->has_access_log;
+	settings.access_log = request->access_log;
 	settings.has_is_private = request->has_is_private;
 	settings.is_private = request->is_private;
 	settings.env = request->env; /* jsl_fields_json() writes only the names */
@@ -163,6 +165,9 @@ static char *settings_of(ProtobufCBinaryData packed)
 	settings.has_force = settings.force = request->force;
 	settings.owner = request->owner;
 	fields = jsl_fields_json(jsl_fields_request, &settings.base);
+	if (request->has_password_hash)
+		jsl_json_set(&fields, "has_password",
+			     json_boolean(request->password_hash.len > 0));
 	return json_dumps(fields, JSL_JSON_FLAGS);
 }
 

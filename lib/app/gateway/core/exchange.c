@@ -123,10 +123,9 @@ void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *c
 {
 	json_t *problem = jsl_json_problem(status, code, detail, more);
 
-	if (jsl_http_is_call(x->req)) {
-		jsl_http_set(x->req, "JSL-Error", code);
+	jsl_http_set_error(x->req, code);
+	if (jsl_http_is_call(x->req))
 		jsl_http_set(x->req, "Cache-Control", "no-store");
-	}
 	if (x->request_id[0] != '\0')
 		jsl_json_set(&problem, "request_id", json_string(x->request_id));
 	jsl_exchange_respond_as(x, status, JSL_HTTP_PROBLEM, problem);
@@ -257,6 +256,15 @@ void jsl_exchange_new_id(struct jsl_gateway *g, size_t len, uint8_t *ret_id)
 		g->id_counter++;
 		memcpy(ret_id + at, &hash, jsl_min(len - at, sizeof(hash)));
 	}
+}
+
+void jsl_exchange_new_request_id(struct jsl_gateway *g,
+				 char ret_id[JSL_REQUEST_ID_LEN + 1])
+{
+	uint8_t id[JSL_REQUEST_ID_LEN / 2];
+
+	jsl_exchange_new_id(g, sizeof(id), id);
+	jsl_hex(id, sizeof(id), ret_id);
 }
 
 struct jsl_store_rpc *jsl_exchange_send(struct jsl_exchange *x,

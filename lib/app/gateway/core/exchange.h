@@ -20,9 +20,9 @@
 
 #include "app/gateway/core/gateway_int.h"
 #include "app/gateway/parse/request.h"
+#include "app/http/call.h"
 
 #define JSL_EXCHANGE_BODY_MAX (8u << 20)
-#define JSL_REQUEST_ID_LEN    32 /* hexadecimal digits */
 
 /* Contexts up to this total size need no allocation, as a warm call requires (W11). */
 #define JSL_CONTEXTS_INLINE_BYTES 256
@@ -111,6 +111,8 @@ void jsl_exchange_rpc(struct jsl_exchange *x, const Store__RpcRequest *q, uint32
 
 /** Writes an id of @len bytes that clients cannot predict. */
 void jsl_exchange_new_id(struct jsl_gateway *g, size_t len, uint8_t *ret_id);
+void jsl_exchange_new_request_id(struct jsl_gateway *g,
+				 char ret_id[JSL_REQUEST_ID_LEN + 1]);
 
 /**
  * As jsl_store_client_send(), for the client of @x. It adds the client's key and the

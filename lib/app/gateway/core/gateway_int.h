@@ -22,6 +22,9 @@
 #include "app/store/client/client.h"
 #include "app/transfer/net.h"
 
+struct jsl_access_log;
+struct jsl_hasher;
+struct jsl_passwords;
 struct jsl_notes;
 struct jsl_refusals;
 struct jsl_invoker;
@@ -78,6 +81,9 @@ struct jsl_gateway {
 	struct event *store_timer;
 	struct jsl_invoker *invoker;
 	struct jsl_notes *notes;
+	struct jsl_access_log *access_log;
+	struct jsl_hasher *hasher;
+	struct jsl_passwords *passwords;
 	struct jsl_refusals *refusals;
 	struct jsl_catalog_observer stream_observer;
 	struct jsl_list exchanges; /* of struct jsl_exchange */

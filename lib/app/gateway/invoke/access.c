@@ -11,8 +11,10 @@
 
 #include "app/gateway/core/auth.h"
 #include "app/gateway/invoke/access.h"
+#include "app/gateway/invoke/access_log.h"
 #include "app/gateway/invoke/hosts.h"
 #include "app/gateway/invoke/notes.h"
+#include "app/gateway/invoke/passwords.h"
 #include "app/gateway/stats/refusals.h"
 #include "app/http/proxy.h"
 #include "app/http/service.h"
@@ -36,6 +38,9 @@ static const struct jsl_http_pass foreign = JSL_HTTP_REFUSAL(
 	"in the gateway's origins");
 static const struct jsl_http_pass not_owner =
 	JSL_HTTP_REFUSAL(403, "forbidden", "only the owner of this function may call it");
+static const struct jsl_http_pass other_key = JSL_HTTP_REFUSAL(
+	403, "forbidden",
+	"this function has a password, so it accepts no API key but its owner's");
 static const struct jsl_http_pass student = JSL_HTTP_REFUSAL(
 	403, "forbidden",
 	"this function is a private task, so only its owner may call it; send your "
@@ -148,6 +153,8 @@ static const struct jsl_http_pass *check_access(const struct jsl_access *a)
 		return &not_owner;
 	if (a->endpoint != NULL && a->endpoint->of_assignment && !a->is_owner)
 		return &student;
+	if (a->endpoint != NULL && a->endpoint->has_password_hash && !a->is_owner)
+		return &other_key;
 	return NULL;
 }
 
@@ -168,6 +175,14 @@ bool jsl_access_is_superseded(const struct jsl_access *a)
 	return a->pass.detail == superseded.detail;
 }
 
+/* With an outdated catalog, even the owner's key might have been deleted. */
+static const struct jsl_http_pass *check_key_of_public(const struct jsl_access *a)
+{
+	if (!a->endpoint->has_password_hash || a->is_owner)
+		return NULL;
+	return a->key->number == a->endpoint->owner ? &unchecked_key : &other_key;
+}
+
 static const struct jsl_http_pass *check_caller(const struct jsl_gateway *g,
 						const struct jsl_http_req *req,
 						const struct jsl_access *a)
@@ -179,7 +194,7 @@ static const struct jsl_http_pass *check_caller(const struct jsl_gateway *g,
 	if (jsl_http_key(req) != NULL && a->key == NULL)
 		return &invalid_key;
 	if (jsl_endpoint_is_public(a->endpoint))
-		return NULL;
+		return a->key != NULL ? check_key_of_public(a) : NULL;
 	if (credential == JSL_HTTP_NO_CREDENTIAL)
 		return knows_all(g) ? &no_key : &unchecked;
 	if (jsl_http_is_foreign(req))
@@ -222,6 +237,13 @@ static void look_up(const struct jsl_gateway *g, struct jsl_access *a)
 	a->is_owner = is_valid && a->key != NULL && a->key->number == e->owner;
 }
 
+/* A gateway without tokens asks too, although each of its clients is an administrator. */
+static bool needs_password(const struct jsl_http_req *req, const Store__Endpoint *e)
+{
+	return jsl_endpoint_is_public(e) && e->has_password_hash &&
+	       jsl_http_key(req) == NULL && jsl_http_token(req) == 0;
+}
+
 /* @a has the name and the qualifier. */
 static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 		  struct jsl_access *a)
@@ -232,6 +254,10 @@ static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 	look_up(g, a);
 	if (jsl_http_key(req) == NULL)
 		a->is_owner = !stranger;
+	a->needs_password = needs_password(req, a->endpoint);
+	if (a->needs_password &&
+	    !jsl_passwords_check(g->passwords, req, a->endpoint, &a->pass))
+		return;
 	refusal = check_caller(g, req, a);
 	if (refusal == NULL)
 		refusal = check_version(g, a->endpoint);
@@ -333,6 +359,28 @@ bool jsl_access_is_local(const struct jsl_access *a, const struct jsl_http_req *
 
 /* ---- gates ---- */
 
+/* A request id in a refusal would reveal a function that is not public. */
+static void observe(struct jsl_gateway *g, struct jsl_access *a)
+{
+	const Store__Endpoint *e = a->endpoint;
+
+	if (e == NULL)
+		e = jsl_access_find(g, a->name, NULL); /* the version may be unknown */
+	if (e == NULL || !e->access_log)
+		return;
+	a->pass.observer = jsl_access_log_observer(g->access_log, e);
+	if (a->pass.status == 0 || jsl_endpoint_is_public(e))
+		jsl_exchange_new_request_id(g, a->pass.observer.request_id);
+}
+
+void jsl_access_admit(struct jsl_gateway *g, const struct jsl_http_req *req,
+		      struct jsl_access *a)
+{
+	if (a->needs_password)
+		jsl_passwords_attempt(g->passwords, req, a->endpoint, &a->pass);
+	observe(g, a);
+}
+
 static bool is_charged_to_owner(const struct jsl_access *a)
 {
 	return a->pass.is_stranger ||
@@ -402,6 +450,7 @@ bool jsl_access_gate(void *arg, const struct jsl_http_req *req,
 	struct jsl_access a;
 
 	jsl_access_judge(b->gateway, req, &a);
+	jsl_access_admit(b->gateway, req, &a);
 	*ret_pass = pass_with_streams(b->gateway, &a);
 	return true;
 }
@@ -415,11 +464,16 @@ bool jsl_access_gate_post(void *arg, const struct jsl_http_req *req,
 	bool is_call;
 
 	jsl_access_judge(b->gateway, req, &a);
-	if (is_stranger(req) || (jsl_http_key(req) != NULL && a.key == NULL))
+	jsl_access_admit(b->gateway, req, &a);
+	if (a.needs_password)
+		is_call = true;
+	else if (is_stranger(req) || (jsl_http_key(req) != NULL && a.key == NULL))
 		is_call = a.pass.status == 0 || jsl_access_is_superseded(&a);
 	else
 		is_call = jsl_endpoint_is_handler(a.endpoint);
 	if (is_call)
 		*ret_pass = pass_with_streams(b->gateway, &a);
+	else
+		ret_pass->observer = a.pass.observer;
 	return is_call;
 }

@@ -33,6 +33,7 @@ struct jsl_access {
 	const Store__ApiKey *key; /* of the caller, or NULL */
 	const char *caller;	  /* the name of the calling function, or NULL */
 	bool is_owner;		  /* or an administrator: the caller may see traces */
+	bool needs_password;	  /* the caller has to send it (W31) */
 };
 
 /** Judge a call of the function that the path or the host of @req names. */
@@ -56,6 +57,13 @@ bool jsl_access_knows_functions(const struct jsl_gateway *g, uint64_t now_us);
 
 /** True if a version of the function @name, or with NULL of any, is a handler. */
 bool jsl_access_has_handler(const struct jsl_gateway *g, const char *name);
+
+/**
+ * Complete the judgement @a with the steps that only a gate takes: this verifies a new
+ * password, limits guessing, and starts the line of the access log.
+ */
+void jsl_access_admit(struct jsl_gateway *g, const struct jsl_http_req *req,
+		      struct jsl_access *a);
 
 /** The pass of @a with its target, for a gate. */
 struct jsl_http_pass jsl_access_pass(const struct jsl_gateway *g,

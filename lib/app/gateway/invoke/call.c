@@ -10,6 +10,7 @@
 
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/invoke/call.h"
+#include "app/gateway/invoke/duration.h"
 #include "app/gateway/stats/refusals.h"
 #include "app/http/service.h"
 #include "base/cleanup.h"
@@ -18,10 +19,12 @@
 
 void jsl_call_name(struct jsl_exchange *x)
 {
-	uint8_t id[JSL_REQUEST_ID_LEN / 2];
+	const char *logged = jsl_http_request_id(x->req);
 
-	jsl_exchange_new_id(x->gateway, sizeof(id), id);
-	jsl_hex(id, sizeof(id), x->request_id);
+	if (logged[0] != '\0')
+		memcpy(x->request_id, logged, sizeof(x->request_id));
+	else
+		jsl_exchange_new_request_id(x->gateway, x->request_id);
 	jsl_http_set(x->req, "JSL-Request-Id", x->request_id);
 }
 
@@ -142,14 +145,6 @@ bool jsl_call_may_follow(struct jsl_exchange *x, const struct jsl_access *a)
 	return false;
 }
 
-static char *put_duration(char *end, const char *name, uint64_t us)
-{
-	end = jsl_decimal(us / 1000, stpcpy(end, name));
-	(void)jsl_decimal(1000 + us % 1000, end);
-	*end = '.';
-	return end + 4;
-}
-
 void jsl_call_set_facts(struct jsl_exchange *x, const struct jsl_message_answer *a)
 {
 	char lines[256], *end;
@@ -158,11 +153,11 @@ void jsl_call_set_facts(struct jsl_exchange *x, const struct jsl_message_answer 
 	end = stpcpy(end, a->cold ? "\r\nJSL-Cold: true" : "\r\nJSL-Cold: false");
 	if (a->woken)
 		end = stpcpy(end, "\r\nJSL-Woken: true");
-	end = put_duration(end, "\r\nServer-Timing: queue;dur=", a->queue_us);
-	end = put_duration(end, ", start;dur=", a->start_us);
+	end = jsl_put_duration(end, "\r\nServer-Timing: queue;dur=", a->queue_us);
+	end = jsl_put_duration(end, ", start;dur=", a->start_us);
 	if (a->woken)
-		end = put_duration(end, ", wake;dur=", a->wake_us);
-	end = put_duration(end, ", run;dur=", a->result.run_us);
+		end = jsl_put_duration(end, ", wake;dur=", a->wake_us);
+	end = jsl_put_duration(end, ", run;dur=", a->result.run_us);
 	end = stpcpy(end, "\r\n");
 	jsl_http_set_lines(x->req, (struct jsl_bytes){lines, (size_t)(end - lines)});
 }

@@ -197,6 +197,15 @@ static uint64_t client_of(const struct jsl_access *a)
 	return a->pass.is_stranger ? UINT64_MAX : 0;
 }
 
+/* W31: a function never sees its password. */
+static bool passes_authorization(const struct jsl_access *a)
+{
+	const Store__Endpoint *e = a->endpoint;
+
+	return !e->has_password_hash &&
+	       (jsl_endpoint_is_public(e) || e->server || a->caller != NULL);
+}
+
 static void start_call(struct jsl_exchange *x, const Store__Endpoint *e,
 		       struct jsl_call *call)
 {
@@ -227,8 +236,7 @@ static void call_handler(struct jsl_exchange *x, const struct jsl_access *a)
 		.key_name = a->key != NULL ? a->key->name : NULL,
 		.caller = a->caller,
 		.prefix = prefix,
-		.with_authorization = jsl_endpoint_is_public(a->endpoint) ||
-				      a->endpoint->server || a->caller != NULL,
+		.with_authorization = passes_authorization(a),
 		.is_local = jsl_access_is_local(a, x->req),
 		.body_len = is_buffered ? call.body.len : jsl_http_body_len(x->req),
 	};
@@ -339,7 +347,7 @@ void jsl_api_fn(struct jsl_exchange *x, struct jsl_reader *r)
 	jsl_access_judge(x->gateway, x->req, &a);
 	jsl_call_name(x);
 	if (a.pass.status == 401)
-		jsl_http_set(x->req, "WWW-Authenticate", "Bearer");
+		jsl_http_set_challenge(x->req, a.pass.realm);
 	if (a.pass.status != 0)
 		fail(x, (struct error){a.pass.status, a.pass.code}, a.pass.detail, NULL);
 	else if (jsl_endpoint_is_handler(a.endpoint))

@@ -283,6 +283,14 @@ static void set_schedule(json_t **o, const Store__FunctionView *view)
 	jsl_json_set(o, "next_run", jsl_render_time(view->next_run));
 }
 
+static void set_access(json_t **o, const Store__Endpoint *e)
+{
+	jsl_json_set(o, "access", jsl_fields_word_json("access", e->access));
+	set_if(o, "has_password", e->has_password_hash);
+	set_if(o, "access_log", e->access_log);
+	jsl_json_set(o, "private", json_boolean(e->is_private));
+}
+
 json_t *jsl_render_function(const Store__FunctionView *view)
 {
 	/* A leader of 0.2 sends no endpoint. Its functions have the defaults. */
@@ -299,8 +307,7 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	set_if(&o, "key_deleted", view->key_deleted);
 	jsl_json_set(&o, "kind", json_string(kind_str(e)));
 	set_if(&o, "background", e->background);
-	jsl_json_set(&o, "access", jsl_fields_word_json("access", e->access));
-	jsl_json_set(&o, "private", json_boolean(e->is_private));
+	set_access(&o, e);
 	set_if(&o, "task", view->is_assignment);
 	if (view->deadline != 0)
 		jsl_json_set(&o, "deadline", jsl_render_time(view->deadline));

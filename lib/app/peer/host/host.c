@@ -174,6 +174,7 @@ void host_take(struct host *h, const struct jsl_node_request *request)
 		jsl_logs_query(h->logs, request->id, query_of(request->data));
 		return;
 	case JSL_MESSAGE_NOTE: host__log_note(h, query_of(request->data)); break;
+	case JSL_MESSAGE_ACCESS: host__log_access(h, query_of(request->data)); break;
 	case JSL_MESSAGE_COUNTS: reply = host__counts(h, query_of(request->data)); break;
 	case JSL_MESSAGE_INSTANCES:
 		reply = host__list_instances(h, query_of(request->data));

@@ -289,6 +289,8 @@ void host__log_version(const struct host *h, uint64_t number, const char *reques
 		       const char *text);
 /** Add the encoded Note of a gateway to the log of its function. */
 void host__log_note(const struct host *h, struct jsl_bytes encoded);
+/** Likewise for AccessLines. */
+void host__log_access(const struct host *h, struct jsl_bytes encoded);
 void host__log_init(struct host_instance *i);
 void host__log_deinit(struct host_instance *i);
 /** Send the held and all further lines of @i to the log of its committed version. */

@@ -18,6 +18,7 @@
 #include "base/format.h"
 
 #define HELD_BYTES (256u << 10) /* of one instance */
+#define BATCH_MAX  (256u << 10) /* bytes of encoded AccessLines */
 
 /* ---- the logs of the host ---- */
 
@@ -94,27 +95,35 @@ void host__free_logs(struct host *h)
 	jsl_logs_free(h->logs);
 }
 
+/* Opens the log of the version @number, or returns NULL. Adds the origin to @entry. */
+static struct jsl_function_log *open_log_of(const struct host *h, uint64_t number,
+					    struct jsl_logs_entry *entry)
+{
+	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
+	const struct host_version *v = host__version(h, number);
+	struct jsl_logs_key key;
+
+	entry->time_us = jsl_wall_us();
+	entry->worker = h->owner->self->id;
+	/* The worker may have the code before the endpoint, or only the endpoint. */
+	if (v != NULL && v->has_log_key) {
+		entry->version = v->settings.version;
+		return jsl_logs_open(h->logs, &v->log_key);
+	}
+	if (e == NULL || !host__log_key(h, e->name, e->owner, e->identity, &key))
+		return NULL;
+	entry->version = e->version;
+	return jsl_logs_open(h->logs, &key);
+}
+
 void host__log_version(const struct host *h, uint64_t number, const char *request_id,
 		       const char *text)
 {
-	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
-	struct jsl_logs_entry entry = {.time_us = jsl_wall_us(),
-				       .worker = h->owner->self->id,
-				       .stream = FUNCTIONS__STREAM__NOTE,
+	struct jsl_logs_entry entry = {.stream = FUNCTIONS__STREAM__NOTE,
 				       .request_id = request_id,
 				       .text = {text, strlen(text)}};
-	const struct host_version *v = host__version(h, number);
-	struct jsl_function_log *log = NULL;
-	struct jsl_logs_key key;
+	struct jsl_function_log *log = open_log_of(h, number, &entry);
 
-	/* The worker may have the code before the endpoint, or only the endpoint. */
-	if (v != NULL && v->has_log_key) {
-		entry.version = v->settings.version;
-		log = jsl_logs_open(h->logs, &v->log_key);
-	} else if (e != NULL && host__log_key(h, e->name, e->owner, e->identity, &key)) {
-		entry.version = e->version;
-		log = jsl_logs_open(h->logs, &key);
-	}
 	if (log != NULL)
 		jsl_logs_append(log, entry);
 	jsl_logs_close(log);
@@ -129,6 +138,30 @@ void host__log_note(const struct host *h, struct jsl_bytes encoded)
 		note = jsl_store_unpack(&functions__note__descriptor, bytes);
 	if (note != NULL)
 		host__log_version(h, note->number, note->request_id, note->text);
+}
+
+void host__log_access(const struct host *h, struct jsl_bytes encoded)
+{
+	ProtobufCBinaryData bytes = {encoded.len, (uint8_t *)encoded.data};
+	struct jsl_logs_entry entry = {.stream = FUNCTIONS__STREAM__ACCESS};
+	jsl_autorelease Functions__AccessLines *batch = NULL;
+	struct jsl_function_log *log;
+
+	if (encoded.len <= BATCH_MAX)
+		batch = jsl_store_unpack(&functions__access_lines__descriptor, bytes);
+	if (batch == NULL)
+		return;
+	log = open_log_of(h, batch->number, &entry);
+	for (char *rest = batch->lines; log != NULL && rest != NULL;) {
+		char *text = strsep(&rest, "\n");
+
+		entry.request_id = strsep(&text, " ");
+		if (text == NULL)
+			continue;
+		entry.text = (struct jsl_bytes){text, strlen(text)};
+		jsl_logs_append(log, entry);
+	}
+	jsl_logs_close(log);
 }
 
 /* ---- the log of an instance ---- */

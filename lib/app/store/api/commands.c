@@ -28,6 +28,8 @@ bool jsl_store__check_gateways(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	struct jsl_formats_need need = jsl_fields_of_gateways(request);
 
+	if (request->password_hash.len > 0 && need.format < JSL_STORE_FORMAT_0_5)
+		need = (struct jsl_formats_need){JSL_STORE_FORMAT_0_5, "password"};
 	for (size_t i = 0; !w->replied && i < s->session.nodes.by_id.n; i++) {
 		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
 

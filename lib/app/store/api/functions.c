@@ -348,6 +348,8 @@ static void inherit_settings(Store__Request *r, const Store__Settings *of_base)
 
 	if (!r->has_access && of_base->access == STORE__ACCESS__ACCESS_OWNER)
 		JSL_STORE_SET(r, access, of_base->access);
+	if (of_base->has_password_hash)
+		JSL_STORE_SET(r, password_hash, of_base->password_hash);
 	if (!r->has_is_private && (of_base->is_private || of_base->n_env > 0))
 		JSL_STORE_SET(r, is_private, true);
 	of_copy.is_private = r->is_private;

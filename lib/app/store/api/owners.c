@@ -59,7 +59,8 @@ const struct jsl_state_owner *jsl_store__future_owner(struct jsl_store *s,
 static bool is_hidden(const Store__Request *code, const Store__Settings *settings)
 {
 	return jsl_plan_is_private(code) || settings->is_private || settings->n_env > 0 ||
-	       settings->access == STORE__ACCESS__ACCESS_OWNER;
+	       settings->access == STORE__ACCESS__ACCESS_OWNER ||
+	       settings->has_password_hash;
 }
 
 /* True if @copy takes all its code and cases from @base. A plan shares those parts. */

@@ -55,6 +55,12 @@ static void check_target(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "services: the function %s has no alias %s; create the "
 				  "alias first",
 				  t.name, t.alias);
+	else if (jsl_endpoint_has_password(&s->state, v) &&
+		 !jsl_state_may_read(owner, v->owner))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "services: the function %s has a password, so only "
+				  "functions of the same owner may call it",
+				  t.name);
 	else if (!may_call(&s->state, owner, v))
 		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
 				  "services: only its owner may call the function %s; "

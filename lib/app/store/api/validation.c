@@ -87,6 +87,21 @@ static void refuse_non_owner(struct jsl_store *s, struct jsl_store_waiter *w,
 				  v->meta->name);
 }
 
+/* W31: the gateway checks the password of a keyless caller, unless it is too old. */
+static bool check_password(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const struct jsl_state_version *v)
+{
+	if (!jsl_endpoint_has_password(&s->state, v))
+		return true;
+	if (!jsl_state_may_read(w->caller, v->owner) ||
+	    (jsl_store_is_keyless(w->rpc) && w->from->format < JSL_STORE_FORMAT_0_5))
+		jsl_store__refuse(s, w, STORE__CODE__FORBIDDEN,
+				  "the function %s has a password, so this request needs "
+				  "the API key of its owner",
+				  v->meta->name);
+	return !w->replied;
+}
+
 /* True if the caller of @w may use @v with the request @own. Otherwise refuses @w. */
 static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
 		    const Store__Request *own, const struct jsl_state_version *v)
@@ -103,7 +118,7 @@ static bool may_use(struct jsl_store *s, struct jsl_store_waiter *w,
 	else if (access == STORE__ACCESS__ACCESS_OWNER &&
 		 !jsl_state_may_read(w->caller, v->owner) && JSL_RULE(S24_OWNER))
 		refuse_non_owner(s, w, v);
-	else if (!jsl_store__check_student(s, w, own, v))
+	else if (!check_password(s, w, v) || !jsl_store__check_student(s, w, own, v))
 		return false;
 	else if (field != NULL && jsl_store__gets_answer_only(s, w, v) &&
 		 JSL_RULE(S25_FIELDS))

@@ -29,6 +29,14 @@ static const struct jsl_state_version *find_listed(const struct jsl_state *st,
 	return v != NULL && v->meta->listed ? v : NULL;
 }
 
+static bool has_settings_of_0_5(const struct jsl_state *st, const char *name)
+{
+	const Store__Settings *settings = jsl_state_settings(st, name);
+
+	return settings->has_password_hash || settings->access_log ||
+	       jsl_state_volume_of(st, name) != NULL;
+}
+
 /* S46. A gateway takes the last version that it has for the newest one. So without the
  * newest version, it must not get any. */
 static bool is_withheld(const struct jsl_state *st, const struct jsl_state_version *v,
@@ -38,8 +46,7 @@ static bool is_withheld(const struct jsl_state *st, const struct jsl_state_versi
 
 	if (n->worker || n->format >= JSL_STORE_FORMAT || !JSL_RULE(S46_WITHHELD))
 		return false;
-	if (n->format < JSL_STORE_FORMAT_0_5 &&
-	    jsl_state_volume_of(st, v->meta->name) != NULL)
+	if (n->format < JSL_STORE_FORMAT_0_5 && has_settings_of_0_5(st, v->meta->name))
 		return true;
 	newest = JSL_RULE(S46_NEWEST) ? jsl_state_function(st, v->meta->name, 0) : v;
 	return n->format < jsl_fields_of_gateways(v->request).format ||

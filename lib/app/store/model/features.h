@@ -42,6 +42,8 @@
 #define JSL_FEATURE_VOLUMES UINT64_C(16384)
 /* The worker runs background services and commands (W29, W30). */
 #define JSL_FEATURE_BACKGROUND UINT64_C(32768)
+/* The worker takes the lines of access logs (W32). */
+#define JSL_FEATURE_ACCESS_LOG UINT64_C(65536)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 

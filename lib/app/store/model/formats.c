@@ -30,6 +30,8 @@ const char *jsl_formats_field_name(const ProtobufCFieldDescriptor *field)
 		return "stdin";
 	if (strcmp(field->name, "input_file") == 0)
 		return "stdin_file";
+	if (strcmp(field->name, "password_hash") == 0)
+		return "password";
 	return strcmp(field->name, "is_try") == 0 ? "try" : field->name;
 }
 

@@ -21,6 +21,8 @@ static bool reset_setting(Store__Request *r, const char *name)
 
 	if (strcmp(name, "access") == 0)
 		JSL_STORE_SET(r, access, STORE__ACCESS__ACCESS_KEYS);
+	else if (strcmp(name, "access_log") == 0)
+		JSL_STORE_SET(r, access_log, false);
 	else if (strcmp(name, "is_private") == 0)
 		JSL_STORE_SET(r, is_private, false);
 	else if (strcmp(name, "schedule") == 0)

@@ -32,6 +32,15 @@ static bool take_schedule(Store__Settings *to, Store__Request *request)
 	return named;
 }
 
+static bool take_password(Store__Settings *to, Store__Request *request)
+{
+	if (!request->has_password_hash)
+		return false;
+	JSL_STORE_SET(to, password_hash, request->password_hash);
+	request->has_password_hash = false;
+	return true;
+}
+
 bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 {
 	bool named = jsl_fields_move_settings(to, request);
@@ -53,6 +62,7 @@ bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 		request->volume = NULL;
 		named = true;
 	}
+	named |= take_password(to, request);
 	if (request->has_statement) {
 		JSL_STORE_SET(to, statement, request->statement);
 		request->has_statement = false;
@@ -262,6 +272,16 @@ static void merge_domains(struct jsl_settings *m, Store__Texts *by)
 	m->changed = true;
 }
 
+static void merge_password(struct jsl_settings *m, const Store__Settings *by)
+{
+	if (!by->has_password_hash ||
+	    jsl_store_same(m->settings.password_hash, by->password_hash))
+		return;
+	m->settings.password_hash = by->password_hash;
+	m->settings.has_password_hash = by->password_hash.len > 0;
+	m->changed = true;
+}
+
 /* The record of a volume keeps its size (S49). */
 static void merge_scalars(struct jsl_settings *m, Store__Settings by)
 {
@@ -288,6 +308,7 @@ void jsl_settings_merge(const Store__Settings *now, const Store__Settings *by,
 	merge_schedule(m, by->schedule);
 	merge_zone(m, by->time_zone);
 	merge_domains(m, by->domains);
+	merge_password(m, by);
 	merge_statement(m, by);
 	merge_starter(m, by->starter);
 }

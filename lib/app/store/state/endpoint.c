@@ -47,6 +47,25 @@ Store__Access jsl_endpoint_access(const struct jsl_state *st,
 	return access;
 }
 
+bool jsl_endpoint_has_password(const struct jsl_state *st,
+			       const struct jsl_state_version *v)
+{
+	return jsl_state_settings(st, v->meta->name)->has_password_hash;
+}
+
+static void describe_access(Store__Endpoint *e, const struct jsl_state *st,
+			    const struct jsl_state_version *v)
+{
+	const Store__Settings *settings = jsl_state_settings(st, e->name);
+
+	e->access = jsl_endpoint_access(st, v);
+	e->is_private = jsl_state_is_private(st, v);
+	e->has_of_assignment = e->of_assignment = jsl_assignment_is_named(st, e->name);
+	e->has_access_log = e->access_log = settings->access_log;
+	e->has_password_hash = settings->has_password_hash;
+	e->password_hash = settings->password_hash;
+}
+
 /* A worker does not know the owner's bounds, so they stand in for missing limits. */
 static void describe_limits(struct jsl_endpoint *draft, const struct jsl_state_version *v)
 {
@@ -146,9 +165,7 @@ Store__Endpoint *jsl_endpoint_predict(struct jsl_endpoint *draft,
 	e->kind = jsl_endpoint_has_instances(v) ? STORE__ENDPOINT__KIND__HANDLER
 						: STORE__ENDPOINT__KIND__PROGRAM;
 	e->has_server = e->server = request->server;
-	e->access = jsl_endpoint_access(st, v);
-	e->is_private = jsl_state_is_private(st, v);
-	e->has_of_assignment = e->of_assignment = jsl_assignment_is_named(st, e->name);
+	describe_access(e, st, v);
 	describe_owner(e, v->owner);
 	describe_revision(e, v, settings);
 	describe_limits(draft, v);

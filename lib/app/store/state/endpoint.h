@@ -47,4 +47,8 @@ bool jsl_endpoint_has_instances(const struct jsl_state_version *v);
 Store__Access jsl_endpoint_access(const struct jsl_state *st,
 				  const struct jsl_state_version *v);
 
+/** W31: a password keeps out all API keys but the owner's, whatever the access is. */
+bool jsl_endpoint_has_password(const struct jsl_state *st,
+			       const struct jsl_state_version *v);
+
 #endif
