@@ -5,6 +5,7 @@ docguidesdir = $(docdir)/guides
 dist_docguides_DATA = \
 	%D%/guides/console.md \
 	%D%/guides/console.png \
+	%D%/guides/diagnostics.md \
 	%D%/guides/files.md \
 	%D%/guides/frameworks.md \
 	%D%/guides/functions.md \

@@ -55,6 +55,12 @@ extern "C" {
 #define JSL_THREAD_DUMP_BYTES_MAX (1u << 20) /**< Most bytes of a thread dump. */
 #define JSL_THREAD_DUMP_MS	  5000	     /**< The timeout of a thread dump, in ms. */
 
+#define JSL_CAPTURE_SECONDS_MAX 300   /**< The longest profile. */
+#define JSL_CAPTURE_STALL_MS	30000 /**< A stream that is not read for so long fails. */
+#define JSL_CAPTURES_MAX	4 /**< Most captures of an owner, with their streams. */
+
+#define JSL_CAPTURE_STACKS_BYTES_MAX (16u << 20) /**< Most bytes of collapsed stacks. */
+
 #define JSL_CALL_BYTES_MAX	(64u << 20) /**< Most bytes of all parts of a call. */
 #define JSL_CALL_REQUEST_ID_MAX 128	    /**< Most bytes of a request's id. */
 #define JSL_ANSWER_BODY_MAX	(6u << 20)  /**< Most bytes of an answer's body. */
@@ -147,6 +153,30 @@ struct jsl_sleep_info {
 	const char *why; /**< Why there is no image, in one line (borrowed), or "". */
 	/** There is no image, but a higher limit or a later attempt may succeed. */
 	bool may_retry;
+};
+
+/** The files that jsl_instance_capture() can produce. */
+enum jsl_capture_kind {
+	JSL_CAPTURE_HEAP_DUMP = 1, /**< The reachable objects in the HPROF format. */
+	JSL_CAPTURE_PROFILE,	   /**< A recording of Java Flight Recorder. */
+	JSL_CAPTURE_STACKS /**< Its samples as lines like "root;caller;method 17". */
+};
+
+/** The outcome of jsl_instance_capture(). Later versions may add fields at the end. */
+struct jsl_capture {
+	/**
+	 * 0; -EREMOTEIO: see message; -ETIMEDOUT; -ESHUTDOWN: the JVM has ended;
+	 * -EHOSTDOWN: it hibernates; -EFBIG: the file is too large; or an error of the
+	 * runner's disk.
+	 */
+	int err;
+	const char *message; /**< The JVM's reason in one line (borrowed), or "". */
+	/**
+	 * The file, or NULL after an error. Borrowed: take a reference to keep it. It may
+	 * outlive the instance. The function can forge its bytes, and nothing is masked.
+	 */
+	struct jsl_stream *stream;
+	uint64_t bytes; /**< The length of the stream. */
 };
 
 /** The options of an instance. Start from JSL_INSTANCE_OPTS_INIT. */
@@ -624,6 +654,57 @@ JSL_API const char *jsl_instance_warning(const struct jsl_instance *i);
 JSL_API int jsl_instance_threads(struct jsl_instance *i,
 				 void (*done)(void *arg, int err, struct jsl_bytes dump),
 				 void *arg);
+
+/**
+ * Returns the used part of an instance's heap, which includes garbage. The JVM reports it
+ * about twice a second while it runs.
+ *
+ * @param i the instance
+ * @return bytes; 0 before the first report, and after the end
+ */
+JSL_API uint64_t jsl_instance_heap_used(const struct jsl_instance *i);
+
+/**
+ * Returns the size limit of an instance's heap.
+ *
+ * @param i the instance
+ * @return bytes; 0 before it has a JVM, and after its end
+ */
+JSL_API uint64_t jsl_instance_heap_max(const struct jsl_instance *i);
+
+/**
+ * Takes a heap dump or a profile of a ready instance, which may be idle or busy. The file
+ * is kept in jsl_runner_opts.unpack_dir until it has been read. cpu_ms does not apply
+ * during a capture. A heap dump counts against no timeout, and a stop waits for it.
+ *
+ * @param i       the instance
+ * @param kind    the file to produce
+ * @param seconds 0 for a heap dump; otherwise from 1 to JSL_CAPTURE_SECONDS_MAX
+ * @param done    called once, before on_end, unless the capture is cancelled, or the
+ *                instance or its runner is freed first. result is borrowed for the call
+ * @param arg     passed to done
+ * @return 0, or an error, and then done is not called:
+ *  - -EINVAL: kind or seconds is out of range, or done is NULL;
+ *  - -ENOTSUP: the instance is a command;
+ *  - -EAGAIN: the instance is not ready yet;
+ *  - -ESHUTDOWN: it drains or has ended;
+ *  - -EHOSTDOWN: it hibernates, and a capture does not wake it;
+ *  - -EBUSY: its JVM is working on another capture;
+ *  - -EUSERS: its owner has JSL_CAPTURES_MAX captures in this runner;
+ *  - -ENOMEM, or an error of creating a directory or a process
+ */
+JSL_API int
+jsl_instance_capture(struct jsl_instance *i, enum jsl_capture_kind kind, uint32_t seconds,
+		     void (*done)(void *arg, const struct jsl_capture *result),
+		     void *arg);
+
+/**
+ * Cancels the capture of an instance, if its callback has not been called yet. The JVM
+ * completes a heap dump that it has begun, and the runner discards it.
+ *
+ * @param i the instance
+ */
+JSL_API void jsl_instance_cancel_capture(struct jsl_instance *i);
 
 #ifdef __cplusplus
 }

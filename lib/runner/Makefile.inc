@@ -14,6 +14,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/files/collect.c %D%/files/collect.h \
 	%D%/files/feed.c %D%/files/feed.h \
 	%D%/files/files.c %D%/files/files.h \
+	%D%/files/held_file.c %D%/files/held_file.h \
 	%D%/files/image.c %D%/files/image.h \
 	%D%/files/spool.c %D%/files/spool.h \
 	%D%/files/stage.c %D%/files/stage.h \
@@ -29,8 +30,10 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/background.c \
 	%D%/instance/call_frame.c %D%/instance/call_frame.h \
 	%D%/instance/calls.c %D%/instance/calls.h \
+	%D%/instance/capture.c %D%/instance/capture.h \
 	%D%/instance/dump.c %D%/instance/dump.h \
 	%D%/instance/health.c %D%/instance/health.h \
+	%D%/instance/inspect.c \
 	%D%/instance/instance.c %D%/instance/instance.h \
 	%D%/instance/instance_int.h \
 	%D%/instance/life.c \
@@ -115,7 +118,7 @@ pkglibexec_PROGRAMS += %D%/jsl-box
 	%D%/box/drop.c %D%/box/sleep.c %D%/box/reached.c %D%/box/watchers.c \
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \
 	%D%/box/filter_volume.c %D%/box/keep.c %D%/box/pause.c %D%/box/syncs.c \
-	%D%/box/volume.c \
+	%D%/box/volume.c %D%/box/capture.c %D%/box/hold.c \
 	%D%/box/collect.c %D%/box/fingerprint.c lib/base/siphash.c \
 	%D%/box/filter_sockets.c %D%/box/network.c %D%/box/routes.c %D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)

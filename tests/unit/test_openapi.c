@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "../lib/suite.h"
+#include "app/gateway/functions/captures.h"
 #include "app/gateway/functions/command.h"
 #include "app/gateway/functions/function_logs.h"
 #include "app/gateway/functions/instances.h"
@@ -368,6 +369,9 @@ START_TEST(has_the_queries)
 	check_query(jsl_fields_cancel, operation("post", "/jobs/cancel"));
 	check_query(jsl_fields_logs, operation("get", "/functions/{name}/logs"));
 	check_query(jsl_fields_threads, operation("get", "/functions/{name}/threads"));
+	check_query(jsl_fields_heap_dump,
+		    operation("post", "/functions/{name}/heap-dump"));
+	check_query(jsl_fields_profile, operation("post", "/functions/{name}/profile"));
 	check_query(jsl_fields_results, operation("get", "/functions/{name}/results"));
 	check_query(jsl_fields_rollout, operation("get", "/functions/{name}/rollout"));
 	check_query(jsl_fields_export, operation("get", "/volumes/{name}/export"));

@@ -19,6 +19,7 @@ aws.serialization.events.serializers | aws.serialization json
 
 jvm      |
 protocol |
+inspect  | jvm protocol
 error    | jvm protocol
 files    | jvm protocol error
 program  | protocol error
@@ -29,7 +30,7 @@ call     | protocol error handler
 http     | protocol call
 lambda   | aws.logging aws json protocol files handler call http
 server   | jvm protocol program handler call http
-function | aws jvm protocol error files handler call http lambda server
+function | aws jvm protocol inspect error files handler call http lambda server
 agent    | jvm protocol error files program handler compiler junit server function
 TABLE
 

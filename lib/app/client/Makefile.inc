@@ -128,6 +128,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/snapshot.c %D%/output/snapshot.h \
 	%D%/output/table.c %D%/output/table.h \
 	%D%/output/task.c %D%/output/task.h \
+	%D%/output/transfer.c %D%/output/transfer.h \
 	%D%/output/volume.c %D%/output/volume.h \
 	%D%/project/build_tool.c %D%/project/build_tool.h \
 	%D%/project/fields.c %D%/project/fields.h \

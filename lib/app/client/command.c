@@ -265,6 +265,19 @@ static const struct command {
 	 "Exit with 1 if there is no dump.",
 	 .topic = INSPECT, .summary = "Print thread dumps of a function",
 	 .example = "threads shop"},
+	{"heap-dump", client_heap_dump, 2, 3, 0, 0,
+	 " NAME[@VERSION] FILE [ID]", "heap-dump takes a function and a file: heap-dump shop shop.hprof",
+	 "Save the heap of the fullest instance, or of the instance ID, as an HPROF file.\n"
+	 "The instance pauses meanwhile. The file contains the function's secrets.\n"
+	 "With - for FILE, write to standard output.",
+	 .topic = INSPECT, .summary = "Save a heap dump of a function",
+	 .example = "heap-dump shop shop.hprof"},
+	{"profile", client_profile, 2, 3, 0, CLIENT_SECONDS,
+	 " NAME[@VERSION] FILE [ID]", "profile takes a function and a file: profile shop shop.jfr",
+	 "Record the busiest instance, or the instance ID, with Java Flight Recorder.\n"
+	 "With - for FILE, write to standard output.",
+	 .topic = INSPECT, .summary = "Record a profile of a function",
+	 .example = "profile shop shop.jfr --seconds 10"},
 	{"results", client_results, 1, JSL_SHEET_TASKS_MAX, 0, READS | CLIENT_RESULTS,
 	 " NAME...", "results takes the names of 1 to 200 tasks",
 	 "Print a row for each student of a task: the attempts, and the earliest job with\n"

@@ -46,6 +46,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/files/files.c %D%/files/files.h \
 	%D%/files/upload.c %D%/files/upload.h \
 	%D%/functions/aliases.c %D%/functions/aliases.h \
+	%D%/functions/captures.c %D%/functions/captures.h \
 	%D%/functions/command.c %D%/functions/command.h \
 	%D%/functions/deploy.c %D%/functions/deploy.h \
 	%D%/functions/domains.c %D%/functions/domains.h \

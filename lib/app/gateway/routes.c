@@ -21,6 +21,7 @@
 #include "app/gateway/aws/service.h"
 #include "app/gateway/files/files.h"
 #include "app/gateway/functions/aliases.h"
+#include "app/gateway/functions/captures.h"
 #include "app/gateway/functions/command.h"
 #include "app/gateway/functions/deploy.h"
 #include "app/gateway/functions/domains.h"
@@ -83,6 +84,10 @@ const struct jsl_route jsl_routes[] = {
 	 .api = jsl_api_function_instances},
 	{JSL_HTTP_GET, "/functions/{name}/threads", JSL_HTTP_KEYS,
 	 .api = jsl_api_function_threads},
+	{JSL_HTTP_POST, "/functions/{name}/heap-dump", JSL_HTTP_KEYS,
+	 .api = jsl_api_heap_dump},
+	{JSL_HTTP_POST, "/functions/{name}/profile", JSL_HTTP_KEYS,
+	 .api = jsl_api_profile},
 	{JSL_HTTP_GET, "/functions/{name}/history", JSL_HTTP_KEYS,
 	 .api = jsl_api_function_history},
 	{JSL_HTTP_GET, "/functions/{name}/results", JSL_HTTP_KEYS,

@@ -438,6 +438,19 @@ bool box_write_all(int fd, const void *bytes, size_t len);
  */
 int box_spool(const char *path, const char *reserve_bytes);
 
+/** True if the file system of @fd has this many free @bytes, or does not tell. */
+bool box_has_room(int fd, uint64_t bytes);
+
+/** See hold.c. @limits is "RESERVE-BYTES,MAX-BYTES". Returns the exit status. */
+int box_hold(const char *dir, const char *limits);
+
+/** Show the request @c to the agent. A new request has a socket to its @holder (taken).
+ */
+void box_capture_publish(int classes, const struct jsl_box_capture *c, int holder);
+
+/** Remove the request @c and its pipes. */
+void box_capture_end(int classes, const struct jsl_box_capture *c);
+
 /** Remove the unpacked archives in @path that have no lock. Returns the exit status. */
 int box_sweep(const char *path);
 

@@ -56,6 +56,7 @@ enum {
 #define JSL_BOX_KEEP	 "keep"		 /* the mode of keep.c */
 #define JSL_BOX_FEED	 "feed"		 /* the mode of runner/files/feed.h */
 #define JSL_BOX_SPOOL	 "spool"	 /* the mode of runner/files/spool.h */
+#define JSL_BOX_HOLD	 "hold"		 /* the mode of runner/files/held_file.h */
 #define JSL_BOX_SWEEP	 "sweep"	 /* the mode of runner/files/tempdir.h */
 #define JSL_BOX_UNPACKED "jsl-unpacked-" /* begins the names that it removes */
 
@@ -118,6 +119,8 @@ enum jsl_box_type {
 	JSL_BOX_RESUME,	 /* the response is RESUMED */
 	JSL_BOX_PAUSE,	 /* the response is PAUSED */
 	JSL_BOX_UNPAUSE,
+	JSL_BOX_CAPTURE, /* see capture.c */
+	JSL_BOX_END_CAPTURE,
 	/* from jsl-box */
 	JSL_BOX_LISTENING,     /* it has a descriptor for each JSL_BOX_LISTEN, in order */
 	JSL_BOX_STARTED,       /* every layer is set up; java starts now */
@@ -239,21 +242,35 @@ enum jsl_box_found {
 	JSL_BOX_FOUND_TOO_LARGE	  /* with the files before it, for the size of /tmp */
 };
 
+/** The request for a heap dump or a profile, as the agent reads it. */
+struct jsl_box_capture {
+	uint32_t id;
+	uint32_t kind; /* enum jsl_capture_kind; 0: it is cancelled */
+	uint32_t seconds;
+};
+
+/** The output of `jsl-box hold` begins with this. */
+struct jsl_box_held {
+	uint64_t err;	/* 0 or an errno */
+	uint64_t bytes; /* that follow */
+};
+
 #define JSL_BOX_NAME_SIZE  32
 #define JSL_BOX_DENIED_MAX 32 /* names reported for one job */
 
 struct jsl_box_message {
 	uint32_t type;
-	int32_t err;		   /* FAILED, DENIED, WRITTEN, WATCHER, SUSPENDED */
-	int32_t wait_status;	   /* EXITED: of java, as from waitpid() */
-	uint32_t cpu_ms;	   /* GO, SERVE: limit of CPU time; 0: none */
-	struct jsl_box_room room;  /* WRITE_CLASSES */
-	struct jsl_box_usage used; /* EXITED */
-	uint32_t in_job;	   /* DENIED: after GO */
-	uint32_t is_new_call;	   /* DENIED: 0 if only the command is new */
-	uint32_t limit;		   /* REACHED: enum jsl_box_limit */
-	uint32_t obstacle;	   /* SUSPENDED: enum jsl_box_obstacle */
-	uint32_t serial;	   /* PAUSE, and its PAUSED */
+	int32_t err;			/* FAILED, DENIED, WRITTEN, WATCHER, SUSPENDED */
+	int32_t wait_status;		/* EXITED: of java, as from waitpid() */
+	uint32_t cpu_ms;		/* GO, SERVE: limit of CPU time; 0: none */
+	struct jsl_box_room room;	/* WRITE_CLASSES */
+	struct jsl_box_usage used;	/* EXITED */
+	uint32_t in_job;		/* DENIED: after GO */
+	uint32_t is_new_call;		/* DENIED: 0 if only the command is new */
+	uint32_t limit;			/* REACHED: enum jsl_box_limit */
+	uint32_t obstacle;		/* SUSPENDED: enum jsl_box_obstacle */
+	uint32_t serial;		/* PAUSE, and its PAUSED */
+	struct jsl_box_capture capture; /* CAPTURE, END_CAPTURE */
 	uint8_t found[JSL_BOX_COLLECT_MAX]; /* EXITED: each an enum jsl_box_found */
 	/*
 	 * NUL-terminated. FAILED: the layer. DENIED: the call. EXITED: the last denied

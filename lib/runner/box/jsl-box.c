@@ -13,8 +13,8 @@
  *		-- JAVA ARG...
  *
  * MODE is "sandbox", "none", or "directory": no sandbox, but new directories for a job.
- * box_proto.h has the options. The modes "feed", "keep", "spool" and "sweep" start no
- * JVM; see the files with these names.
+ * box_proto.h has the options. The modes "feed", "hold", "keep", "spool" and "sweep"
+ * start no JVM; see the files with these names.
  */
 
 #include "config.h"
@@ -365,6 +365,8 @@ static void obey(struct box *b, const struct jsl_box_message *m, int fd)
 		break;
 	case JSL_BOX_UNPAUSE: box_pause_end(&b->pause, &b->sleep, b->classes); break;
 	case JSL_BOX_DUMP_THREADS: signal_java(b, SIGQUIT); break;
+	case JSL_BOX_CAPTURE: box_capture_publish(b->classes, &m->capture, fd); break;
+	case JSL_BOX_END_CAPTURE: box_capture_end(b->classes, &m->capture); break;
 	case JSL_BOX_COLLECT: b->names = fd; break;
 	case JSL_BOX_WATCHER: box_watchers_resume(&b->watchers, m->err == 0); break;
 	case JSL_BOX_REST: b->in_job = false; break;
@@ -623,6 +625,8 @@ int main(int argc, char **argv)
 		return box_feed(argv[2]);
 	if (argc == 4 && strcmp(argv[1], JSL_BOX_SPOOL) == 0)
 		return box_spool(argv[2], argv[3]);
+	if (argc == 4 && strcmp(argv[1], JSL_BOX_HOLD) == 0)
+		return box_hold(argv[2], argv[3]);
 	if (argc == 3 && strcmp(argv[1], JSL_BOX_SWEEP) == 0)
 		return box_sweep(argv[2]);
 	if (argc == 4 && strcmp(argv[1], JSL_BOX_FINGERPRINT) == 0)

@@ -18,7 +18,7 @@
 
 enum { LOOK_BYTES = 4 << 20 }; /* between two looks at the free room */
 
-static bool has_room(int fd, uint64_t bytes)
+bool box_has_room(int fd, uint64_t bytes)
 {
 	struct statvfs disk;
 
@@ -35,7 +35,7 @@ static int copy(int fd, uint64_t reserve_bytes)
 
 	while ((n = read(STDIN_FILENO, data, sizeof(data))) > 0) {
 		if (unchecked >= LOOK_BYTES) {
-			if (!has_room(fd, reserve_bytes + LOOK_BYTES))
+			if (!box_has_room(fd, reserve_bytes + LOOK_BYTES))
 				return ENOSPC;
 			unchecked = 0;
 		}

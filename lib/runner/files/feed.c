@@ -58,6 +58,11 @@ static void on_pipe(evutil_socket_t fd, short what, void *arg)
 	}
 }
 
+void jsl_runner__feed_extend(struct jsl_runner__feed *f, uint64_t size)
+{
+	f->size += size;
+}
+
 void jsl_runner__feed_next(struct jsl_runner__feed *f)
 {
 	struct timeval silence = jsl_runner__timeval(JSL_RUNNER__SILENCE_MS);

@@ -40,6 +40,9 @@ int jsl_runner__feed_of(struct jsl_runner__feed **ret_feed,
 			const struct jsl_runner__helper *helper, int in, uint64_t size,
 			jsl_runner__feed_fn fn, void *arg);
 
+/** The helper prints @size further bytes. */
+void jsl_runner__feed_extend(struct jsl_runner__feed *f, uint64_t size);
+
 /** Ask for one piece. It comes from the loop. Asking again before that does nothing. */
 void jsl_runner__feed_next(struct jsl_runner__feed *f);
 

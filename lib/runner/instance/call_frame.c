@@ -189,6 +189,7 @@ static bool take_field(struct jsl_runner__report *r, const struct jsl_runner__fi
 	case JSL_TAG_ID: return take_number(&r->id, f);
 	case JSL_TAG_PROBE: return take_number(&r->probe, f);
 	case JSL_TAG_CREDIT: return take_number(&r->credit, f);
+	case JSL_TAG_USED_KB: return take_number(&r->used_kb, f);
 	case JSL_TAG_ENDLESS: r->is_endless = true; return true;
 	case JSL_TAG_CODE: r->code = jsl_runner__http_status(f); return true;
 	case JSL_TAG_HEADERS:

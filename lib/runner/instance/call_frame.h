@@ -45,11 +45,12 @@ int jsl_runner__input_put_flow(struct jsl_runner__input *in, uint32_t id,
 /** A checked frame of an instance. Its bytes are borrowed from the frame. */
 struct jsl_runner__report {
 	uint8_t type;
-	uint32_t id;	 /* of a call or a SYNC */
-	uint32_t probe;	 /* PROBED */
-	uint32_t code;	 /* ANSWER, HEAD; 0 if it is no HTTP status */
-	uint32_t credit; /* WINDOW */
-	bool is_endless; /* HEAD */
+	uint32_t id;	  /* of a call or a SYNC */
+	uint32_t probe;	  /* PROBED */
+	uint32_t code;	  /* ANSWER, HEAD; 0 if it is no HTTP status */
+	uint32_t credit;  /* WINDOW */
+	uint32_t used_kb; /* HEAP */
+	bool is_endless;  /* HEAD */
 	struct jsl_bytes headers, body;
 	enum jsl_runner__run_outcome outcome; /* FAILED; never RETURNED */
 	struct jsl_bytes message, text;

@@ -200,6 +200,10 @@ static bool take_report(struct jsl_instance *i, const struct jsl_runner__report 
 	case JSL_FRAME_PREPARED:
 		jsl_runner__life_prepared(i, report->id, now);
 		return true;
+	case JSL_FRAME_HEAP: i->heap_kb = report->used_kb; return true;
+	case JSL_FRAME_CAPTURED:
+		jsl_runner__capture_take(&i->capture, report->id, report->message);
+		return true;
 	case JSL_FRAME_SYNCED: jsl_runner__life_synced(i, report->id); return true;
 	default: return true;
 	}
@@ -368,6 +372,7 @@ static void on_release(void *arg)
 
 	if (i->dump != NULL)
 		jsl_runner__life_end_dump(i, -ESHUTDOWN, instance_now_us(i));
+	jsl_runner__capture_abort(&i->capture, -ESHUTDOWN);
 	i->peak_bytes = jsl_instance_peak_memory(i);
 	i->cpu_us = jsl_instance_cpu_us(i);
 	i->has_synced = jsl_instance_has_synced(i);
@@ -561,6 +566,8 @@ static bool tell_next(struct jsl_instance *i)
 		free(call.held);
 	} else if ((dump = pop_dump(i)) != NULL) {
 		tell_dump(dump, i->gone);
+	} else if (i->capture.phase == JSL_CAPTURE_IS_DUE) {
+		jsl_runner__capture_tell(&i->capture);
 	} else {
 		return false;
 	}
@@ -768,6 +775,7 @@ static void detach(struct jsl_instance *i)
 	i->gone = NULL;
 	if (i->job != NULL)
 		jsl_runner__job_cancel(i->job);
+	jsl_runner__capture_deinit(&i->capture);
 	jsl_runner__streams_deinit(&i->streams);
 	i->job = NULL;
 	i->set = NULL;
@@ -783,12 +791,14 @@ void jsl_runner__instances_init(struct jsl_runner__instances *set,
 	set->jobs = jobs;
 	set->images = images;
 	jsl_list_init(&set->all);
+	jsl_list_init(&set->held_files);
 }
 
 void jsl_runner__instances_deinit(struct jsl_runner__instances *set)
 {
 	jsl_list_foreach_safe (it, &set->all)
 		detach(jsl_container_of(it, struct jsl_instance, link));
+	jsl_runner__held_files_deinit(&set->held_files);
 }
 
 void jsl_instance_free(struct jsl_instance *i)
@@ -968,30 +978,4 @@ uint64_t jsl_instance_last_traffic_us(const struct jsl_instance *i)
 const char *jsl_instance_warning(const struct jsl_instance *i)
 {
 	return i->warning[0] != '\0' ? i->warning : NULL;
-}
-
-int jsl_instance_threads(struct jsl_instance *i,
-			 void (*done)(void *arg, int err, struct jsl_bytes dump),
-			 void *arg)
-{
-	uint64_t now = instance_now_us(i);
-	int err;
-
-	if (i->opts.is_command != 0)
-		return -ENOTSUP;
-	if (i->vm == NULL)
-		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
-	if (i->state == STARTING && i->start.clock.is_suspended)
-		return -EAGAIN;
-	if (!is_awake(i))
-		return -EHOSTDOWN;
-	err = i->dump == NULL ? jsl_runner__life_begin_dump(i, now) : 0;
-	if (err != 0)
-		return err;
-	if (i->dump->n_requests == JSL_RUNNER__DUMP_REQUESTS_MAX)
-		return -EBUSY;
-	i->dump->requests[i->dump->n_requests++] =
-		(struct jsl_runner__dump_request){done, arg};
-	jsl_runner__life_settle(i, now);
-	return 0;
 }

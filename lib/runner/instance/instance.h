@@ -13,6 +13,7 @@ struct jsl_runner__instances {
 	struct jsl_runner__jobs *jobs;
 	struct jsl_runner__images *images;
 	struct jsl_list all;
+	struct jsl_list held_files; /* of captures; they may outlive their instances */
 };
 
 void jsl_runner__instances_init(struct jsl_runner__instances *set,

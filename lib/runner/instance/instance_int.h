@@ -5,11 +5,13 @@
 /*
  * One instance. instance.c connects it to its JVM and to the application, and life.c
  * moves it through its states, of which start.c has the first. volume.c has its volume
- * and its pauses, and background.c the instances that take no calls.
+ * and its pauses, background.c the instances that take no calls, and inspect.c the
+ * functions that look into it.
  */
 
 #include "base/clock.h"
 #include "runner/instance/calls.h"
+#include "runner/instance/capture.h"
 #include "runner/instance/dump.h"
 #include "runner/instance/health.h"
 #include "runner/instance/instance.h"
@@ -28,8 +30,9 @@ struct instance_start {
 };
 
 struct instance_pause {
-	uint64_t since_us;	 /* CLOCK_MONOTONIC; 0: it is not paused */
-	uint64_t total_us;	 /* of the pauses that have ended */
+	uint64_t since_us; /* CLOCK_MONOTONIC; 0: the clock of the instance is running */
+	uint64_t total_us; /* for which that clock has stood still before */
+	bool is_requested;
 	uint32_t serial;	 /* of the last message to jsl-box */
 	bool is_confirmed;	 /* by the present JVM */
 	void (*done)(void *arg); /* NULL: no callback is left */
@@ -63,6 +66,9 @@ struct jsl_instance {
 	struct jsl_runner__health health;
 	struct jsl_runner__dump *dump; /* the one that the JVM is printing, or NULL */
 	struct jsl_list dumps_due;
+	struct jsl_runner__capture capture;
+	bool is_capturing;  /* when it was last settled */
+	uint32_t heap_kb;   /* in use, as the agent claims */
 	uint64_t rest_us;   /* when it started, or last ended a call */
 	uint64_t return_us; /* when the handler must have returned; 0: it has */
 	uint64_t sync_us;   /* when SYNCED is overdue; 0: none is expected */
@@ -79,13 +85,36 @@ struct jsl_instance {
 
 static inline bool is_paused(const struct jsl_instance *i)
 {
+	return i->pause.is_requested;
+}
+
+static inline bool is_dumping_heap(const struct jsl_instance *i)
+{
+	return i->is_capturing && i->capture.opts.kind == JSL_CAPTURE_HEAP_DUMP;
+}
+
+static inline bool is_clock_stopped(const struct jsl_instance *i)
+{
 	return i->pause.since_us != 0;
+}
+
+/** The clock stands still during a pause and during a heap dump. */
+static inline void update_clock(struct jsl_instance *i)
+{
+	bool must_stop = is_paused(i) || is_dumping_heap(i);
+
+	if (must_stop && !is_clock_stopped(i)) {
+		i->pause.since_us = jsl_clock_us(CLOCK_MONOTONIC);
+	} else if (!must_stop && is_clock_stopped(i)) {
+		i->pause.total_us += jsl_clock_us(CLOCK_MONOTONIC) - i->pause.since_us;
+		i->pause.since_us = 0;
+	}
 }
 
 /** The clock of all deadlines. It is the agent's System.nanoTime() without the pauses. */
 static inline uint64_t instance_now_us(const struct jsl_instance *i)
 {
-	return (is_paused(i) ? i->pause.since_us : jsl_clock_us(CLOCK_MONOTONIC)) -
+	return (is_clock_stopped(i) ? i->pause.since_us : jsl_clock_us(CLOCK_MONOTONIC)) -
 	       i->pause.total_us;
 }
 

@@ -159,6 +159,19 @@ void jsl_runner__life_end_dump(struct jsl_instance *i, int err, uint64_t now)
 	tell_soon(i);
 }
 
+/** W33: a capture keeps the JVM active, until a hibernation needs its memory. */
+static void follow_capture(struct jsl_instance *i, uint64_t now)
+{
+	if (!is_awake(i))
+		jsl_runner__capture_abort(&i->capture, -EHOSTDOWN);
+	if (i->is_capturing == jsl_runner__capture_is_active(&i->capture))
+		return;
+	i->is_capturing = !i->is_capturing;
+	update_clock(i);
+	activate(i);
+	jsl_runner__life_rest(i, now);
+}
+
 /* ---- the end ---- */
 
 void jsl_runner__life_set_reason(struct jsl_instance *i, enum jsl_status status,
@@ -217,6 +230,8 @@ static void begin_hooks(struct jsl_instance *i, uint64_t now)
 /** A draining instance has no call left, except for spared WebSockets. */
 static void dismiss(struct jsl_instance *i, uint64_t now)
 {
+	if (is_dumping_heap(i))
+		return;
 	if (!i->runs_hooks)
 		jsl_runner__vm_stop(i->vm, JSL_STOP_DISMISSED);
 	else if (is_awake(i) && i->hooks_us == 0 && !await_return(i, now))
@@ -318,7 +333,7 @@ static uint64_t idle_deadline(const struct jsl_instance *i)
 {
 	if (i->state != READY || i->cpu.activity != JSL_CPU_ACTIVE ||
 	    i->calls.n_places > 0 || jsl_runner__calls_are_running(&i->calls) ||
-	    i->dump != NULL || !is_awake(i) || i->opts.background != 0)
+	    i->dump != NULL || i->is_capturing || !is_awake(i) || i->opts.background != 0)
 		return UINT64_MAX;
 	return i->rest_us + IDLE_AFTER_US;
 }
@@ -355,7 +370,7 @@ static void arm(struct jsl_instance *i, uint64_t now)
 		at_us = jsl_min(at_us, i->dump->deadline_us);
 	if (i->collection_us != 0)
 		at_us = jsl_min(at_us, i->collection_us);
-	if (at_us >= i->timer_us || i->vm->state != JSL_VM_ALIVE || is_paused(i))
+	if (at_us >= i->timer_us || i->vm->state != JSL_VM_ALIVE || is_clock_stopped(i))
 		return;
 	i->timer_us = at_us;
 	tv = jsl_runner__timeval((uint32_t)((at_us - jsl_min(at_us, now)) / 1000 + 1));
@@ -367,14 +382,19 @@ static bool is_collecting(const struct jsl_instance *i)
 	return i->sleep.sequence.phase == JSL_SLEEP_PREPARING || i->collection_us != 0;
 }
 
+static uint32_t count_exempt_from_cpu_ms(const struct jsl_instance *i)
+{
+	return i->streams.n_unbounded + is_collecting(i) + i->is_capturing +
+	       (i->opts.background != 0);
+}
+
 void jsl_runner__life_settle(struct jsl_instance *i, uint64_t now)
 {
+	follow_capture(i, now);
 	if (!is_awake(i))
 		follow_sleep(i, now);
 	jsl_box_gauge_set(&i->gauges->calls, i->calls.n_places);
-	/* Like streams, the collection for a sleep and background work have no cpu_ms. */
-	jsl_box_gauge_set(&i->gauges->streams, i->streams.n_unbounded + is_collecting(i) +
-						       (i->opts.background != 0));
+	jsl_box_gauge_set(&i->gauges->streams, count_exempt_from_cpu_ms(i));
 	if (i->state == DRAINING && jsl_runner__streams_are_spared(&i->streams))
 		dismiss(i, now);
 	arm(i, now);

@@ -110,7 +110,8 @@ int jsl_instance_pause(struct jsl_instance *i, void (*done)(void *arg), void *ar
 		return -ESHUTDOWN;
 	if (is_paused(i))
 		return -EALREADY;
-	i->pause.since_us = jsl_clock_us(CLOCK_MONOTONIC);
+	i->pause.is_requested = true;
+	update_clock(i);
 	i->pause.done = done;
 	i->pause.arg = arg;
 	i->job->is_paused = true;
@@ -125,8 +126,8 @@ void jsl_instance_unpause(struct jsl_instance *i)
 {
 	if (!is_paused(i) || i->state == ENDED)
 		return;
-	i->pause.total_us += jsl_clock_us(CLOCK_MONOTONIC) - i->pause.since_us;
-	i->pause.since_us = 0;
+	i->pause.is_requested = false;
+	update_clock(i);
 	i->pause.done = NULL;
 	i->job->is_paused = false;
 	if (i->vm == NULL) {

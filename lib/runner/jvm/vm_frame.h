@@ -140,6 +140,8 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_WINDOW = 36,	  /* ID, CREDIT */
 	JSL_FRAME_STOP = 37,	  /* ID */
 	JSL_FRAME_PREPARED = 38,  /* the ID of a PREPARE */
+	JSL_FRAME_HEAP = 45,	  /* USED_KB, whenever that has changed */
+	JSL_FRAME_CAPTURED = 46,  /* ID (0: unknown), MESSAGE (empty: success); W33 */
 	JSL_FRAME_AWAITS = 55,	  /* PORT, OTHER_PORT, PROBE, IDLE */
 	JSL_FRAME_PROBED = 56,	  /* PROBE */
 	JSL_FRAME_TEST = 63 /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */
@@ -183,6 +185,7 @@ enum jsl_runner__tag {
 	JSL_TAG_WALL_MS = 35,	       /* u32 */
 	JSL_TAG_SCHEDULED_MS = 36,     /* u64: since 1970 */
 	JSL_TAG_START_MS = 37,	       /* u32 */
+	JSL_TAG_USED_KB = 38,	       /* u32 */
 	JSL_TAG_STORED_NAME = 40,      /* its STORED_PATH follows */
 	JSL_TAG_STORED_PATH = 41,
 	JSL_TAG_TASK = 42, /* the directories of a bundle */

@@ -18,6 +18,7 @@ COMPILE, RUN, REHEARSE, START, CALL = range(1, 6)
 READY, COMPILED, ENTERED, ENDED = range(16, 20)
 STARTED, ANSWER, FAILED, LOG, DAMAGED, SKIPPED = range(22, 28)
 EXHAUSTED, HEAD, FINISHED = range(29, 32)
+HEAP = 45
 SYNC, DETACH, CANCEL, SYNCED = 6, 9, 10, 28
 PREPARE, PREPARED = 11, 38
 PROBED, PROBE_TARGET, PROBE = 56, 57, 58
@@ -111,11 +112,12 @@ class Agent:
         self.stdin.flush()
 
     def read(self) -> Frame:
-        """The next frame."""
+        """The next frame, except for samples of the heap, which come at any time."""
         head = self.frames.read(4)
         if not head:
             sys.exit(f'FAILED: the agent has ended: {self.stdout.read()!r}')
-        return Frame(self.frames.read(int.from_bytes(head, 'big')))
+        frame = Frame(self.frames.read(int.from_bytes(head, 'big')))
+        return self.read() if frame.kind == HEAP else frame
 
     def await_frame(self, kind: int) -> Frame:
         """The next frame of this type."""

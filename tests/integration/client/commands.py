@@ -721,6 +721,16 @@ class Instances(unittest.TestCase):
             ["WAKE_MS", "-", "98"]])
         self.assertIn(b"STREAMS\n", client("instances f", answer({"instances": [{}]})).out)
 
+    def test_a_capture_is_sent_once_and_saved_only_if_complete(self) -> None:
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for failure in answer(b"whole")[:-1], problem(503, "unavailable", "why"):
+            run = client(f"heap-dump f {folder}/dump", failure, code=125)
+            self.assertEqual((1, []), (len(run.requests), list(folder.iterdir())))
+        run = client("profile f - 1-2", answer(b"whole"))
+        self.assertEqual(run.requests[0].line, "POST /functions/f/profile?seconds=30&instance=1-2")
+        self.assertEqual(run.out, b"whole")
+        self.assertIn("from 1 to 300", client("profile f - --seconds 301", code=2).err)
+
     def test_threads_fails_only_without_any_dump(self) -> None:
         good, bad = {"instance": "1-2", "text": "a\x1b\n"}, {"instance": "1-3", "error": "why"}
         run = client("threads f 1-2", answer({"dumps": [good, bad]}), terminal=True)

@@ -13,6 +13,7 @@ import jsl.agent.handler.HandlerKind;
 import jsl.agent.handler.HandlerName;
 import jsl.agent.handler.NoHandler;
 import jsl.agent.http.Context;
+import jsl.agent.inspect.Inspector;
 import jsl.agent.protocol.Frame;
 
 /**
@@ -31,7 +32,7 @@ public final class HandlerRehearsal implements HttpHandler {
 	public static void loadRemainingClasses() throws ClassNotFoundException {
 		for (Class<?> type : new Class<?>[] {Budget.class, Crew.Member.class, HandlerClass.class,
 				HandlerJob.class, HandlerKind.class, HandlerName.class, Instance.Flusher.class,
-				NoHandler.class})
+				Inspector.class, NoHandler.class})
 			Class.forName(type.getName());
 	}
 

@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import jsl.agent.call.Call;
 import jsl.agent.call.Failure;
 import jsl.agent.call.Handler;
+import jsl.agent.inspect.Inspector;
 import jsl.agent.jvm.Threads;
 import jsl.agent.protocol.Deployment;
 import jsl.agent.protocol.Frame;
@@ -38,7 +39,7 @@ public final class Instance implements Call.Host, Server.Host {
 	private final Crew crew;
 	private final MemoryWatch memory;
 	private final int concurrency;
-	private final int threadsBefore = Threads.alive();
+	private final int threadsBefore = Threads.alive() + 1; /* with the Inspector */
 	private Handler handler;
 	private ServerClient serverClient; /* null for a handler, like the next field */
 	private Readiness serverReadiness;
@@ -84,6 +85,7 @@ public final class Instance implements Call.Host, Server.Host {
 		System.setOut(log.out);
 		System.setErr(log.err);
 		Runtime.getRuntime().addShutdownHook(new Flusher());
+		new Inspector(out).start();
 	}
 
 	/** Start the handler of this name, and serve its calls. It never returns. */

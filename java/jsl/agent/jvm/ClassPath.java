@@ -20,6 +20,13 @@ public final class ClassPath {
 		return jars;
 	}
 
+	/** In a run JVM: the directory of the classes, where jsl-box also puts files for the agent. */
+	public static String classes() {
+		String path = System.getProperty("java.class.path", "") + File.pathSeparator;
+
+		return path.substring(0, path.indexOf(File.pathSeparatorChar));
+	}
+
 	/**
 	 * In a run JVM: take the agent's jar, which is the second entry, out of java.class.path.
 	 * The class loader has read the property already. Libraries that scan the class path then

@@ -11,20 +11,35 @@ import java.nio.ByteOrder;
 /**
  * The recent times in which the runner has paused this JVM, which count against no timeout. jsl-box
  * writes them to a file before the JVM continues, because a frame could come too late. Ask only
- * when a timeout seems to have expired.
+ * when a timeout seems to have expired. The last heap dump counts as a pause too.
  */
 public final class Pauses {
 	private static final String NAME = ".pauses"; /* JSL_BOX_PAUSES */
 
+	private static long dumpFromNs;
+	private static long dumpToNs;
+
 	private Pauses() {
+	}
+
+	public static synchronized void beginDump() {
+		dumpFromNs = System.nanoTime();
+		dumpToNs = Long.MAX_VALUE;
+	}
+
+	public static synchronized void endDump() {
+		dumpToNs = System.nanoTime();
+	}
+
+	private static synchronized long dumpedSince(long beganNs) {
+		return Math.max(Math.min(dumpToNs, System.nanoTime()) - Math.max(dumpFromNs, beganNs), 0);
 	}
 
 	/** Returns for how long the JVM was paused since the System.nanoTime() of @beganNs. */
 	public static long since(long beganNs) {
-		String classes = System.getProperty("java.class.path", "").split(File.pathSeparator, 2)[0];
-		long pausedNs = 0;
+		long pausedNs = dumpedSince(beganNs);
 
-		try (InputStream in = new FileInputStream(new File(classes, NAME))) {
+		try (InputStream in = new FileInputStream(new File(ClassPath.classes(), NAME))) {
 			ByteBuffer times = ByteBuffer.wrap(in.readAllBytes()).order(ByteOrder.nativeOrder());
 
 			while (times.remaining() >= 2 * Long.BYTES) {

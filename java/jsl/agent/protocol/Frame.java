@@ -52,6 +52,8 @@ public final class Frame {
 	public static final int HEAD = 30; /* ID, CODE, HEADERS, ENDLESS; the body is a stream */
 	public static final int FINISHED = 31; /* ID: the regular end of a call after its HEAD */
 	public static final int PREPARED = 38; /* the ID of a PREPARE */
+	public static final int HEAP = 45; /* USED_KB */
+	public static final int CAPTURED = 46; /* ID (0: unknown), MESSAGE (empty: success) */
 	public static final int AWAITS = 55; /* PORT, OTHER_PORT, PROBE: the progress of a start */
 	public static final int PROBED = 56; /* PROBE: the result of a health check */
 	public static final int TEST = 63; /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */
@@ -100,6 +102,7 @@ public final class Frame {
 	static final int WALL_MS = 35; /* u32 */
 	static final int SCHEDULED_MS = 36; /* u64: since 1970 */
 	static final int START_MS = 37; /* u32 */
+	public static final int USED_KB = 38; /* u32 */
 	public static final int STORED_NAME = 40; /* of a stored file; its STORED_PATH follows */
 	public static final int STORED_PATH = 41;
 	public static final int TASK = 42; /* the directory with the files of the archive */

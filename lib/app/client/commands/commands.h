@@ -27,6 +27,8 @@ int client_functions(const struct client *c, const struct client_line *line);
 int client_function_logs(const struct client *c, const struct client_line *line);
 int client_instances(const struct client *c, const struct client_line *line);
 int client_threads(const struct client *c, const struct client_line *line);
+int client_heap_dump(const struct client *c, const struct client_line *line);
+int client_profile(const struct client *c, const struct client_line *line);
 int client_env(const struct client *c, const struct client_line *line);
 int client_schedule(const struct client *c, const struct client_line *line);
 int client_alias(const struct client *c, const struct client_line *line);

@@ -1,17 +1,25 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* jsl-client instances and threads: the running instances of a function. */
+/* jsl-client instances, threads, heap-dump and profile: the instances of a function. */
 
 #include "config.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include <jsl/instance.h>
 
 #include "app/client/api/request.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/commands/commands.h"
 #include "app/client/output/table.h"
+#include "app/client/output/transfer.h"
 #include "base/cleanup.h"
 
 /* The columns from this one on appear only if an instance can hibernate. */
 #define HIBERNATION_COLUMN 10
+
+#define PROFILE_SECONDS 30
 
 static const struct client_table instance_table = {
 	.columns = {
@@ -30,6 +38,13 @@ static const struct client_table instance_table = {
 		{"WAKES", "wakes", CLIENT_CELL_PLAIN, 0},
 		{"WAKE_MS", "last_wake_ms", CLIENT_CELL_PLAIN, 0},
 	}};
+
+/* These come last, because scripts may count the columns. */
+static const struct client_column heap_columns[] = {
+	{"HEAP", "heap_used_bytes", CLIENT_CELL_MB, 0},
+	{"HEAP_MAX", "heap_max_bytes", CLIENT_CELL_MB, 0},
+	{0},
+};
 
 /* The response with the array @field (given), or NULL after an error message. */
 static json_t *fetch(const struct client *c, const char *path, const char *name,
@@ -51,10 +66,10 @@ static json_t *fetch(const struct client *c, const char *path, const char *name,
 	return response;
 }
 
-static bool can_any_hibernate(const json_t *instances)
+static bool has_any(const json_t *instances, const char *field)
 {
 	for (size_t i = 0; i < json_array_size(instances); i++)
-		if (json_object_get(json_array_get(instances, i), "wakes") != NULL)
+		if (json_object_get(json_array_get(instances, i), field) != NULL)
 			return true;
 	return false;
 }
@@ -64,6 +79,7 @@ int client_instances(const struct client *c, const struct client_line *line)
 	jsl_autofree char *path =
 		client_path("/functions/", line->words[1], "/instances");
 	struct client_table table = instance_table;
+	struct client_column *end = &table.columns[HIBERNATION_COLUMN];
 	json_auto_t *response = NULL;
 	const json_t *instances;
 
@@ -73,8 +89,12 @@ int client_instances(const struct client *c, const struct client_line *line)
 	if (response == NULL)
 		return CLIENT_EXIT_CLUSTER;
 	instances = json_object_get(response, "instances");
-	if (!can_any_hibernate(instances))
-		table.columns[HIBERNATION_COLUMN].title = NULL;
+	if (has_any(instances, "wakes"))
+		while (end->title != NULL)
+			end++;
+	end->title = NULL;
+	if (has_any(instances, "heap_used_bytes"))
+		memcpy(end, heap_columns, sizeof(heap_columns));
 	return client_table_print(c, &table, instances);
 }
 
@@ -137,4 +157,51 @@ int client_threads(const struct client *c, const struct client_line *line)
 	if (response == NULL)
 		return CLIENT_EXIT_CLUSTER;
 	return print_dumps(c, response, line->words[1]);
+}
+
+/* ---- heap dumps and profiles ---- */
+
+/* The request is never repeated, because each attempt burdens the instance. */
+static int capture(const struct client *c, const struct client_line *line,
+		   const char *noun, const char *route, const char *activity)
+{
+	const char *name = line->words[1], *file = line->words[2];
+	__attribute__((cleanup(client_download_deinit))) struct client_download d = {
+		.kind = noun, .name = file, .fd = -1};
+	struct client_transfer t = {
+		.verb = "downloading", .subject = name, .noun = noun, .method = "POST"};
+	json_auto_t *id = line->n_words > 3 ? json_string_nocheck(line->words[3]) : NULL;
+	jsl_autofree char *path = client_path("/functions/", name, route);
+	int code;
+
+	if (path == NULL || client_transfer_open(&d, "the file") != 0)
+		return CLIENT_EXIT_USAGE;
+	client_add_parameter(&path, "instance", id);
+	if (isatty(STDERR_FILENO) == 1)
+		client_complain("%s: %s", name, activity);
+	code = client_transfer_receive(c, &t, path, &d);
+	if (code == 0 && d.path != NULL)
+		client_complain("saved a %s of %s in %s (%.1f MB)", noun, name, file,
+				client_transfer_mb(&t));
+	return code;
+}
+
+int client_heap_dump(const struct client *c, const struct client_line *line)
+{
+	return capture(c, line, "heap dump", "/heap-dump", "dumping the heap");
+}
+
+int client_profile(const struct client *c, const struct client_line *line)
+{
+	const json_t *option = client_option(line, "seconds");
+	long long seconds = option != NULL ? json_integer_value(option) : PROFILE_SECONDS;
+	jsl_autofree char *route = client_format("/profile?seconds=%lld", seconds);
+	jsl_autofree char *activity = client_format("recording for %lld s", seconds);
+
+	if (seconds < 1 || seconds > JSL_CAPTURE_SECONDS_MAX) {
+		client_complain("--seconds must be from 1 to %d, not %lld",
+				JSL_CAPTURE_SECONDS_MAX, seconds);
+		return CLIENT_EXIT_USAGE;
+	}
+	return capture(c, line, "profile", route, activity);
 }

@@ -21,41 +21,10 @@
 #include "app/client/base/print.h"
 #include "app/client/commands/consent.h"
 #include "app/client/commands/volume_archive.h"
-#include "app/client/output/download.h"
+#include "app/client/output/transfer.h"
 #include "app/client/output/volume.h"
 #include "base/cleanup.h"
 #include "base/util.h"
-
-#define MB (1u << 20)
-
-struct transfer {
-	const char *verb; /* for the progress line; NULL if there is none */
-	int fd;		  /* that an export writes to */
-	uint64_t bytes;	  /* so far */
-	int err;	  /* of a write */
-};
-
-static struct transfer transfer_init(const char *verb, int fd)
-{
-	return (struct transfer){.verb = isatty(STDERR_FILENO) == 1 ? verb : NULL,
-				 .fd = fd};
-}
-
-/* The line is erased at the end of each attempt, before any message. */
-static void on_progress(void *arg, uint64_t bytes, bool has_ended)
-{
-	struct transfer *t = arg;
-
-	if (has_ended) {
-		if (t->verb != NULL && t->bytes >= MB)
-			fputs("\r\033[K", stderr);
-		return;
-	}
-	if (t->verb != NULL && bytes / MB != t->bytes / MB)
-		fprintf(stderr, "\r%s: %llu MB", t->verb,
-			(unsigned long long)(bytes / MB));
-	t->bytes = bytes;
-}
 
 /* ---- export ---- */
 
@@ -76,75 +45,25 @@ static const char *compression_of(const char *file)
 	return "none";
 }
 
-static int open_target(struct client_download *d)
-{
-	if (compression_of(d->name) == NULL) {
-		client_complain("%s: an export is a tar archive; end the name with .tar, "
-				".tar.gz or .tar.zst",
-				d->name);
-		return CLIENT_EXIT_USAGE;
-	}
-	if (strcmp(d->name, "-") != 0)
-		return client_download_open(d);
-	d->name = "standard output";
-	if (isatty(STDOUT_FILENO) != 1)
-		return 0;
-	client_complain("an archive is binary: redirect standard output, or name a file");
-	return CLIENT_EXIT_USAGE;
-}
-
-static int take(void *arg, const char *data, size_t len)
-{
-	struct transfer *t = arg;
-
-	t->err = client_write_all(t->fd, data, len);
-	on_progress(t, t->bytes + len, false);
-	return t->err;
-}
-
-static int receive(const struct client *c, const char *name, const char *path,
-		   const struct client_download *d, struct transfer *t)
-{
-	const struct client_request req = {.path = path,
-					   .sink = take,
-					   .progress = on_progress,
-					   .arg = t,
-					   .stream = true,
-					   .timeout_s = CLIENT_RUN_TIMEOUT_S};
-	struct client_retry retry = {.reached = true};
-
-	for (;;) {
-		client_autoreply struct client_reply reply = {0};
-
-		(void)client_fetch(c, &req, &reply);
-		if (t->err != 0)
-			return client_download_complain(d, t->err);
-		if (reply.status == 200 && t->bytes > 0)
-			return 0;
-		if (t->bytes > 0) {
-			client_complain("%s: the export was cut off (%s); %s", name,
-					reply.error,
-					d->path != NULL ? "no archive was written"
-							: "discard the output");
-			return CLIENT_EXIT_CLUSTER;
-		}
-		if (!client_retry(c, &retry, &reply))
-			return client_problem(c, &reply, name);
-	}
-}
-
 int client_volume_export(const struct client *c, const struct client_line *line)
 {
 	const char *name = line->words[1], *file = line->words[3];
 	__attribute__((cleanup(client_download_deinit))) struct client_download d = {
 		.kind = "archive", .name = file, .fd = -1};
+	struct client_transfer t = {
+		.subject = name, .noun = "export", .verb = "exporting"};
 	json_auto_t *compression = json_string(compression_of(file));
 	json_auto_t *volume = NULL;
 	jsl_autofree char *path = NULL;
-	struct transfer t;
 	int code;
 
-	if (open_target(&d) != 0)
+	if (compression == NULL) {
+		client_complain("%s: an export is a tar archive; end the name with .tar, "
+				".tar.gz or .tar.zst",
+				file);
+		return CLIENT_EXIT_USAGE;
+	}
+	if (client_transfer_open(&d, "an archive") != 0)
 		return CLIENT_EXIT_USAGE;
 	volume = client_volume_get(c, name);
 	if (volume == NULL)
@@ -152,16 +71,11 @@ int client_volume_export(const struct client *c, const struct client_line *line)
 	path = client_volume_path(volume, "/export");
 	client_add_parameter(&path, "compression", compression);
 	client_add_parameter(&path, "data", client_option(line, "data"));
-	/* In a pipeline, other programs share the terminal. */
-	t = d.path != NULL ? transfer_init("exporting", d.fd)
-			   : transfer_init(NULL, STDOUT_FILENO);
-	code = receive(c, name, path, &d, &t);
-	if (code != 0 || d.path == NULL)
-		return code;
-	if (client_download_commit(&d, "") != 0)
-		return CLIENT_EXIT_CLUSTER;
-	client_complain("exported %s to %s (%.1f MB)", name, file, (double)t.bytes / MB);
-	return 0;
+	code = client_transfer_receive(c, &t, path, &d);
+	if (code == 0 && d.path != NULL)
+		client_complain("exported %s to %s (%.1f MB)", name, file,
+				client_transfer_mb(&t));
+	return code;
 }
 
 /* ---- import ---- */
@@ -237,12 +151,12 @@ static int send_archive(const struct client *c, const struct client_line *line,
 	client_autoreply struct client_reply reply = {0};
 	json_auto_t *volume = client_volume_get(c, name);
 	jsl_autofree char *path = client_volume_path(volume, "/import");
-	struct transfer t = transfer_init("importing", -1);
+	struct client_transfer t = {.verb = "importing"};
 	const struct client_request req = {.method = "PUT",
 					   .path = path,
 					   .content_type = "application/x-tar",
 					   .range = range,
-					   .progress = on_progress,
+					   .progress = client_transfer_progress,
 					   .arg = &t,
 					   .stream = true,
 					   .timeout_s = CLIENT_RUN_TIMEOUT_S};

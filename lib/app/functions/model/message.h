@@ -30,7 +30,8 @@ enum jsl_message_kind {
 	JSL_MESSAGE_SERVICE, /* to a gateway: a ServiceRequest of functions.proto */
 	JSL_MESSAGE_VOLUME,  /* a VolumeRequest follows, and the reply is a VolumeReply */
 	JSL_MESSAGE_COMMAND, /* likewise, with a CommandRequest and a CommandReply */
-	JSL_MESSAGE_ACCESS = 24, /* AccessLines follow, and the reply is empty */
+	JSL_MESSAGE_CAPTURE, /* likewise, with a CaptureRequest and a CaptureReply */
+	JSL_MESSAGE_ACCESS,  /* AccessLines follow, and the reply is empty */
 };
 
 /** The fields of a call that the router sets each time that it sends the call. */

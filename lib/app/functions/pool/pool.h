@@ -377,6 +377,9 @@ void jsl_pool_draining(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
 void jsl_pool_set_healthy(struct jsl_pool *p, struct jsl_pool_instance *i, bool healthy);
 /** @i still takes calls, but needs a successor (W15). */
 void jsl_pool_degraded(struct jsl_pool *p, struct jsl_pool_instance *i);
+/** A heap dump or a profile of @i begins or ends. Meanwhile it is not idle (W33). */
+void jsl_pool_set_inspected(struct jsl_pool *p, uint64_t now_us,
+			    struct jsl_pool_instance *i, bool is_inspected);
 /** @i has used @cpu_us of CPU time since its start (W3). */
 void jsl_pool_sample_cpu(uint64_t now_us, struct jsl_pool_instance *i, uint64_t cpu_us);
 /**

@@ -118,6 +118,25 @@ void jsl_exchange_respond(struct jsl_exchange *x, int status, json_t *body)
 }
 
 /* The caller of a function must be able to tell jsl's errors from the function's. */
+/* After the head, only a broken connection can tell the client of a refusal. */
+static void abort_stream(struct jsl_exchange *x, const Store__RpcReply *refusal)
+{
+	(void)refusal;
+	jsl_http_abort(x->req);
+	jsl_exchange_free(x);
+}
+
+void jsl_exchange_respond_stream(struct jsl_exchange *x, const char *type,
+				 const struct jsl_http_call_response *response)
+{
+	jsl_http_set(x->req, "Content-Type", type);
+	/* nginx would otherwise spool the body to its disk. */
+	jsl_http_set(x->req, "X-Accel-Buffering", "no");
+	x->on_refusal = abort_stream;
+	if (!jsl_http_reply_call_stream(x->req, response))
+		jsl_exchange_free(x);
+}
+
 void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *code,
 			       const char *detail, json_t *more)
 {

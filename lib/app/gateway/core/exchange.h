@@ -31,6 +31,8 @@
 #define JSL_CONTEXT_BYTES(size) \
 	(sizeof(struct jsl_context) + roundup(size, alignof(max_align_t)))
 
+struct jsl_http_call_response;
+
 typedef void (*jsl_exchange_fn)(struct jsl_exchange *x, const Store__RpcReply *reply);
 
 /** A kind of context. It is a constant, and its address identifies it. */
@@ -137,6 +139,10 @@ void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *c
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply);
 void jsl_exchange_unavailable(struct jsl_exchange *x, const char *detail);
 void jsl_exchange_no_content(struct jsl_exchange *x, const Store__RpcReply *reply);
+
+/** Respond with a stream from a worker. The on_end of @response has to free @x. */
+void jsl_exchange_respond_stream(struct jsl_exchange *x, const char *type,
+				 const struct jsl_http_call_response *response);
 
 /** Whether the client may take @amount of @resource. If not, this refuses and ends @x. */
 bool jsl_exchange_may_take(struct jsl_exchange *x, enum jsl_resource resource,

@@ -54,7 +54,7 @@ static struct instance_id parse_id(const char *text)
 	return id;
 }
 
-static bool is_id(const char *text)
+bool jsl_instances_is_id(const char *text)
 {
 	return parse_id(text).number != 0;
 }
@@ -64,17 +64,17 @@ static json_t *id_json(uint64_t worker, uint64_t number)
 	return json_sprintf("%" PRIu64 "-%" PRIu64, worker, number);
 }
 
-/* ---- both routes ---- */
+/* ---- all routes ---- */
 
 static json_t *version_json(uint64_t version)
 {
 	return version != 0 ? jsl_json_integer(version) : json_null();
 }
 
-/* Completes @opts with the function of @x, and sends the query if the client may. */
-static void ask(struct jsl_exchange *x, struct jsl_reader *r,
-		struct jsl_worker_query_opts opts, struct instance_id id)
+void jsl_instances_ask(struct jsl_exchange *x, struct jsl_reader *r,
+		       struct jsl_worker_query_opts opts, const char *instance)
 {
+	struct instance_id id = parse_id(instance != NULL ? instance : "");
 	const Store__Endpoint *e = jsl_named_function_if_owner(x, r, "instances");
 	Functions__InstancesQuery q = FUNCTIONS__INSTANCES_QUERY__INIT;
 
@@ -138,6 +138,10 @@ static json_t *instance_json(uint64_t worker, const Functions__Instance *i)
 	jsl_json_set(&o, "running", jsl_json_integer(i->running));
 	jsl_json_set(&o, "calls", jsl_json_integer(i->calls));
 	jsl_json_set(&o, "streams", jsl_json_integer(i->streams));
+	if (i->has_heap_used_bytes) {
+		jsl_json_set(&o, "heap_used_bytes", jsl_json_integer(i->heap_used_bytes));
+		jsl_json_set(&o, "heap_max_bytes", jsl_json_integer(i->heap_max_bytes));
+	}
 	add_hibernation(&o, i);
 	return o;
 }
@@ -168,14 +172,14 @@ void jsl_api_function_instances(struct jsl_exchange *x, struct jsl_reader *r)
 	};
 
 	if (jsl_named_function_parse(x, r, true))
-		ask(x, r, opts, (struct instance_id){0});
+		jsl_instances_ask(x, r, opts, NULL);
 }
 
 /* ---- thread dumps ---- */
 
 const struct jsl_field jsl_fields_threads[] = {
-	{"instance", .kind = JSL_FIELD_TEXT, .is_ok = is_id,
-	 .rule = "an ID that jsl-client instances lists, such as 2-17"},
+	{"instance", .kind = JSL_FIELD_TEXT, .is_ok = jsl_instances_is_id,
+	 .rule = JSL_INSTANCES_ID_RULE},
 	{0},
 };
 
@@ -193,7 +197,7 @@ static json_t *dump_json(uint64_t worker, const Functions__Dump *dump)
 	return o;
 }
 
-static void refuse_unknown_instance(struct jsl_exchange *x, const char *id)
+void jsl_instances_refuse_unknown(struct jsl_exchange *x, const char *id)
 {
 	char detail[JSL_HTTP_DETAIL_MAX];
 
@@ -221,7 +225,7 @@ static void show_dumps(void *arg)
 		omitted += dumps->omitted;
 	}
 	if (asked->instance != NULL && found == 0 && query->missing == 0) {
-		refuse_unknown_instance(x, asked->instance);
+		jsl_instances_refuse_unknown(x, asked->instance);
 		return;
 	}
 	jsl_exchange_respond(x, 200,
@@ -244,5 +248,5 @@ void jsl_api_function_threads(struct jsl_exchange *x, struct jsl_reader *r)
 	    jsl_reader_query(r, jsl_fields_threads, &asked.base,
 			     jsl_http_query(x->req)) &&
 	    jsl_exchange_keep_parameters(x, r, &asked.base))
-		ask(x, r, opts, parse_id(asked.instance != NULL ? asked.instance : ""));
+		jsl_instances_ask(x, r, opts, asked.instance);
 }

@@ -61,14 +61,6 @@ static void on_export_end(void *arg, enum jsl_http_end end)
 	jsl_exchange_free(x);
 }
 
-/* After the head, only a broken connection can tell the client of a refusal. */
-static void abort_export(struct jsl_exchange *x, const Store__RpcReply *refusal)
-{
-	(void)refusal;
-	jsl_http_abort(x->req);
-	jsl_exchange_free(x);
-}
-
 static void send_archive(struct jsl_exchange *x, const struct jsl_volume_request *q,
 			 const Functions__VolumeReply *reply, struct jsl_stream *archive)
 {
@@ -82,12 +74,7 @@ static void send_archive(struct jsl_exchange *x, const struct jsl_volume_request
 	(void)reply;
 	jsl_audit_volume(x->gateway, q->name, "exported", q->client);
 	set_disposition(x, q);
-	jsl_http_set(x->req, "Content-Type", formats[q->message.compression].type);
-	/* nginx would otherwise spool the archive to its disk. */
-	jsl_http_set(x->req, "X-Accel-Buffering", "no");
-	x->on_refusal = abort_export;
-	if (!jsl_http_reply_call_stream(x->req, &response))
-		jsl_exchange_free(x);
+	jsl_exchange_respond_stream(x, formats[q->message.compression].type, &response);
 }
 
 /* ---- the routes ---- */

@@ -266,6 +266,7 @@ void host_cancel(struct host *h, uint64_t id)
 	uint64_t now_us = jsl_now_us();
 
 	if (node == NULL) {
+		host__cancel_capture(h, id);
 		jsl_logs_cancel(h->logs, id);
 		host__cancel_command(h, id);
 		if (h->volumes != NULL)

@@ -179,6 +179,9 @@ void host_take(struct host *h, const struct jsl_node_request *request)
 	case JSL_MESSAGE_INSTANCES:
 		reply = host__list_instances(h, query_of(request->data));
 		break;
+	case JSL_MESSAGE_CAPTURE:
+		host__capture(h, request->id, query_of(request->data));
+		return;
 	case JSL_MESSAGE_THREADS:
 		host__dump_threads(h, request->id, query_of(request->data));
 		return;

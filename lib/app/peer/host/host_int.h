@@ -94,6 +94,7 @@ struct host_instance {
 	struct jsl_function_log *log; /* NULL: its lines go to `held` */
 	struct jsl_logs_tail held;
 	uint64_t id, started_us;
+	uint64_t capture_id; /* of the request for its heap dump or profile, or 0 */
 	bool ready, health_path_fails, is_out_of_memory, is_cut;
 	struct host_sleep sleep;
 	struct host_volume volume;
@@ -259,6 +260,9 @@ void host__free_commands(struct host *h);
 struct jsl_blob *host__list_instances(const struct host *h, struct jsl_bytes query);
 /** Reply to THREADS when the dumps are complete. */
 void host__dump_threads(struct host *h, uint64_t request_id, struct jsl_bytes query);
+/** Reply to CAPTURE when the file is complete. */
+void host__capture(struct host *h, uint64_t request_id, struct jsl_bytes request);
+void host__cancel_capture(struct host *h, uint64_t request_id);
 /** Call this after the instances have been freed. */
 void host__free_dump_requests(struct host *h);
 

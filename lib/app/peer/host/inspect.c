@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Replies to the queries for the instances of a function, and for their thread dumps. A
- * query names the owner, so that a new owner of a name sees nothing of the previous one.
+ * Replies to the queries for the instances of a function, and for their thread dumps,
+ * heap dumps and profiles. A query names the owner, so that a new owner of a name sees
+ * nothing of the previous one.
  */
 
 #include <errno.h>
@@ -18,13 +19,13 @@
 #define DUMPS_MAX	8 /* of one reply */
 
 /* Returns the query (given), or NULL. */
-static Functions__InstancesQuery *unpack(struct jsl_bytes query)
+static void *unpack(const ProtobufCMessageDescriptor *type, struct jsl_bytes query)
 {
 	ProtobufCBinaryData bytes = {query.len, (uint8_t *)query.data};
 
 	if (query.len > QUERY_BYTES_MAX)
 		return NULL;
-	return jsl_store_unpack(&functions__instances_query__descriptor, bytes);
+	return jsl_store_unpack(type, bytes);
 }
 
 static bool selects_version(const Functions__InstancesQuery *q,
@@ -56,6 +57,14 @@ static void describe_sleep(const struct jsl_pool_instance_info *info, uint64_t n
 		JSL_STORE_SET(m, asleep_ms, (now_us - info->asleep_since_us) / 1000);
 }
 
+static void describe_heap(const struct jsl_instance *jvm, Functions__Instance *m)
+{
+	if (jsl_instance_heap_used(jvm) == 0)
+		return;
+	JSL_STORE_SET(m, heap_used_bytes, jsl_instance_heap_used(jvm));
+	JSL_STORE_SET(m, heap_max_bytes, jsl_instance_heap_max(jvm));
+}
+
 static Functions__Instance describe(const struct host_instance *i, uint64_t now_us)
 {
 	static const Functions__Instance__State states[] = {
@@ -84,6 +93,7 @@ static Functions__Instance describe(const struct host_instance *i, uint64_t now_
 	m.running = info.running;
 	m.calls = info.calls;
 	JSL_STORE_SET(&m, streams, info.streams);
+	describe_heap(i->jvm, &m);
 	if (i->version->settings.hibernate)
 		describe_sleep(&info, now_us, &m);
 	return m;
@@ -131,7 +141,8 @@ static size_t count_instances(const struct host *h)
 struct jsl_blob *host__list_instances(const struct host *h, struct jsl_bytes query)
 {
 	size_t most = count_instances(h);
-	jsl_autorelease Functions__InstancesQuery *q = unpack(query);
+	jsl_autorelease Functions__InstancesQuery *q =
+		unpack(&functions__instances_query__descriptor, query);
 	jsl_autofree Functions__Instance *items = calloc(most + 1, sizeof(*items));
 	jsl_autofree Functions__Instance **of = calloc(most + 1, sizeof(void *));
 	Functions__Instances list = FUNCTIONS__INSTANCES__INIT;
@@ -245,7 +256,8 @@ static void request_dump(struct dump_request *r, const struct host_instance *i)
 
 void host__dump_threads(struct host *h, uint64_t request_id, struct jsl_bytes query)
 {
-	jsl_autorelease Functions__InstancesQuery *q = unpack(query);
+	jsl_autorelease Functions__InstancesQuery *q =
+		unpack(&functions__instances_query__descriptor, query);
 	struct dump_request *r = q != NULL ? malloc(sizeof(*r)) : NULL;
 
 	if (r == NULL) {
@@ -265,4 +277,108 @@ void host__free_dump_requests(struct host *h)
 {
 	jsl_list_foreach_safe (it, &h->dump_requests)
 		free_request(jsl_container_of(it, struct dump_request, link));
+}
+
+/* ---- heap dumps and profiles (W33) ---- */
+
+static const char *capture_error(const struct jsl_capture *result)
+{
+	switch (result->err) {
+	case 0: return NULL;
+	case -EREMOTEIO: return result->message;
+	case -EAGAIN: return "it is still starting; try again";
+	case -ESHUTDOWN:
+		return "it is stopping or has stopped; the function's log says why";
+	case -EBUSY: return "another heap dump or profile of it is running; try again";
+	case -EUSERS:
+		return "too many heap dumps and profiles are in progress; try again";
+	case -ENOSPC: return "the worker's disk has too little free space for the file";
+	default: return error_text(result->err);
+	}
+}
+
+static void reply_capture(const struct host *h, uint64_t request_id,
+			  const struct jsl_capture *result)
+{
+	Functions__CaptureReply m = FUNCTIONS__CAPTURE_REPLY__INIT;
+	struct jsl_blob *reply;
+
+	m.bytes = result->bytes;
+	m.error = (char *)capture_error(result);
+	reply = jsl_store_pack(&m.base);
+	if (reply == NULL ||
+	    jsl_node_reply_stream(h->node, request_id, reply, result->stream) < 0)
+		jsl_node_abort_request(h->node, request_id);
+	jsl_blob_unref(reply);
+}
+
+static void set_capture(struct host_instance *i, uint64_t request_id)
+{
+	uint64_t now_us = jsl_now_us();
+
+	i->capture_id = request_id;
+	jsl_pool_set_inspected(i->host->pool, now_us, i->pooled, request_id != 0);
+	host__schedule(i->host, now_us);
+}
+
+static void on_capture(void *arg, const struct jsl_capture *result)
+{
+	struct host_instance *i = arg;
+
+	reply_capture(i->host, i->capture_id, result);
+	set_capture(i, 0);
+}
+
+static int begin_capture(struct host_instance *i, uint64_t request_id,
+			 const Functions__CaptureRequest *q)
+{
+	int err = jsl_instance_capture(i->jvm, (enum jsl_capture_kind)q->kind, q->seconds,
+				       on_capture, i);
+
+	if (err != 0)
+		return err;
+	set_capture(i, request_id);
+	host__log_event(i, FUNCTIONS__STREAM__NOTE, NULL,
+			q->kind == JSL_CAPTURE_HEAP_DUMP
+				? "the instance pauses for a heap dump"
+				: "the instance records a profile",
+			NULL, NULL);
+	return 0;
+}
+
+static struct host_instance *find_instance(const struct host *h,
+					   const Functions__InstancesQuery *q)
+{
+	jsl_list_foreach (it, &h->instances) {
+		if (selects(q, host_instance_of(it)))
+			return host_instance_of(it);
+	}
+	return NULL;
+}
+
+void host__capture(struct host *h, uint64_t request_id, struct jsl_bytes request)
+{
+	jsl_autorelease Functions__CaptureRequest *q =
+		unpack(&functions__capture_request__descriptor, request);
+	struct jsl_capture refusal = {.err = JSL_E_MALFORMED};
+
+	if (q != NULL) {
+		struct host_instance *i = find_instance(h, q->of);
+
+		refusal.err = i != NULL ? begin_capture(i, request_id, q) : -ESHUTDOWN;
+	}
+	if (refusal.err != 0)
+		reply_capture(h, request_id, &refusal);
+}
+
+void host__cancel_capture(struct host *h, uint64_t request_id)
+{
+	jsl_list_foreach (it, &h->instances) {
+		struct host_instance *i = host_instance_of(it);
+
+		if (i->capture_id == request_id) {
+			jsl_instance_cancel_capture(i->jvm);
+			set_capture(i, 0);
+		}
+	}
 }

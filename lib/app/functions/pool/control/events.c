@@ -82,6 +82,14 @@ void jsl_pool_draining(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
 	pool_plan_at(p, now_us);
 }
 
+void jsl_pool_set_inspected(struct jsl_pool *p, uint64_t now_us,
+			    struct jsl_pool_instance *i, bool is_inspected)
+{
+	i->is_inspected = is_inspected;
+	i->used_us = now_us;
+	pool_plan_at(p, now_us);
+}
+
 void jsl_pool_sample_cpu(uint64_t now_us, struct jsl_pool_instance *i, uint64_t cpu_us)
 {
 	bool was_busy = i->running > 0 && i->cpu_sampled_us != 0;

@@ -54,6 +54,8 @@ static uint64_t review_idleness(const struct jsl_pool *p, uint64_t now_us,
 	if (i->running == 0 && (i->detached == 0 || !JSL_RULE(W20_BUSY)) &&
 	    !i->is_withheld && v->in_state[POOL_SERVING] > jsl_pool__minimum(p, v))
 		end_us = jsl_pool__idle_end(i);
+	if (i->is_inspected && !v->gone)
+		end_us = UINT64_MAX;
 	i->is_held = end_us <= now_us && is_irreplaceable(i);
 	if (i->is_held && !jsl_pool__may_hibernate(p, i))
 		return end_us + LONGEST_HOLD_US;

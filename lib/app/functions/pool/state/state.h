@@ -115,6 +115,7 @@ struct jsl_pool_instance {
 	bool begun;    /* the caller has taken its START */
 	bool replaced; /* its version was current, and is no longer */
 	bool measured; /* `bytes` is no longer the reservation of its start */
+	bool is_inspected;
 	bool unhealthy, has_recovered, degraded;
 	bool is_held;	  /* W15: it stays beyond its idle time, and gets no successor */
 	bool is_withheld; /* see jsl_pool_mounted() */

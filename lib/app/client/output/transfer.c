@@ -1,0 +1,100 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/* The transfer of a large file; see transfer.h. */
+
+#include "config.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "app/client/base/print.h"
+#include "app/client/output/transfer.h"
+
+#define MB (1u << 20)
+
+static bool shows_progress(const struct client_transfer *t)
+{
+	return t->verb != NULL && isatty(STDERR_FILENO) == 1;
+}
+
+/* The line is erased at the end of each attempt, before any message. */
+void client_transfer_progress(void *transfer, uint64_t bytes, bool has_ended)
+{
+	struct client_transfer *t = transfer;
+
+	if (has_ended) {
+		if (t->bytes >= MB && shows_progress(t))
+			fputs("\r\033[K", stderr);
+		return;
+	}
+	if (bytes / MB != t->bytes / MB && shows_progress(t))
+		fprintf(stderr, "\r%s: %llu MB", t->verb,
+			(unsigned long long)(bytes / MB));
+	t->bytes = bytes;
+}
+
+double client_transfer_mb(const struct client_transfer *t)
+{
+	return (double)t->bytes / MB;
+}
+
+int client_transfer_open(struct client_download *d, const char *what)
+{
+	if (strcmp(d->name, "-") != 0)
+		return client_download_open(d);
+	d->name = "standard output";
+	if (isatty(STDOUT_FILENO) != 1)
+		return 0;
+	client_complain("%s is binary: redirect standard output, or name a file", what);
+	return CLIENT_EXIT_USAGE;
+}
+
+static int take(void *arg, const char *data, size_t len)
+{
+	struct client_transfer *t = arg;
+
+	t->err = client_write_all(t->fd, data, len);
+	client_transfer_progress(t, t->bytes + len, false);
+	return t->err;
+}
+
+static int complain_of_cut(const struct client_transfer *t,
+			   const struct client_download *d, const char *why)
+{
+	if (d->path != NULL)
+		client_complain("%s: the %s was cut off (%s); no %s was written",
+				t->subject, t->noun, why, d->kind);
+	else
+		client_complain("%s: the %s was cut off (%s); discard the output",
+				t->subject, t->noun, why);
+	return CLIENT_EXIT_CLUSTER;
+}
+
+int client_transfer_receive(const struct client *c, struct client_transfer *t,
+			    const char *path, struct client_download *d)
+{
+	const struct client_request req = {.method = t->method,
+					   .path = path,
+					   .sink = take,
+					   .progress = client_transfer_progress,
+					   .arg = t,
+					   .stream = true,
+					   .timeout_s = CLIENT_RUN_TIMEOUT_S};
+	struct client_retry retry = {.reached = true};
+
+	t->fd = d->path != NULL ? d->fd : STDOUT_FILENO;
+	if (d->path == NULL)
+		t->verb = NULL; /* in a pipeline, other programs share the terminal */
+	for (;;) {
+		client_autoreply struct client_reply reply = {0};
+
+		(void)client_fetch(c, &req, &reply);
+		if (t->err != 0)
+			return client_download_complain(d, t->err);
+		if (reply.status == 200 && t->bytes > 0)
+			return d->path != NULL ? client_download_commit(d, "") : 0;
+		if (t->bytes > 0)
+			return complain_of_cut(t, d, reply.error);
+		if (t->method != NULL || !client_retry(c, &retry, &reply))
+			return client_problem_since(c, &reply, t->subject, "0.5");
+	}
+}

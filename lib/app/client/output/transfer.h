@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_CLIENT_OUTPUT_TRANSFER_H
+#define JSL_CLIENT_OUTPUT_TRANSFER_H
+
+/* The transfer of a large binary file, with a progress line on a terminal. */
+
+#include "app/client/api/request.h"
+#include "app/client/output/download.h"
+
+/** Start with zeros, and set the texts. An upload needs only the verb. */
+struct client_transfer {
+	const char *verb; /* for the progress line, such as "exporting"; or NULL */
+	const char *subject, *noun; /* for errors, such as "shop" and "export" */
+	const char *method;	    /* NULL: GET, which is retried until its first byte */
+	uint64_t bytes;		    /* so far */
+	int fd, err;		    /* of the writes */
+};
+
+/** The progress callback of a request whose argument is a transfer. */
+void client_transfer_progress(void *transfer, uint64_t bytes, bool has_ended);
+
+double client_transfer_mb(const struct client_transfer *t);
+
+/** Like client_download_open(), but "-" is standard output. @what is like "an archive".
+ */
+int client_transfer_open(struct client_download *d, const char *what);
+
+/** Save the response for @path in @d, and commit it. Returns the exit code. */
+int client_transfer_receive(const struct client *c, struct client_transfer *t,
+			    const char *path, struct client_download *d);
+
+#endif
