@@ -18,7 +18,7 @@ CLEANFILES += $(agent_jar)
 $(agent_jar): $(agent_inputs)
 	$(AM_V_GEN)rm -rf $@.classes && $(MKDIR_P) $@.classes && \
 	$(JAVAC) --release 11 -Xlint:all -Werror -encoding UTF-8 \
-		--limit-modules java.instrument,jdk.compiler,jdk.httpserver,jdk.jfr \
+		--limit-modules java.instrument,jdk.compiler,jdk.httpserver,jdk.jfr,jdk.management \
 		-XDstringConcat=inline --class-path $(srcdir)/$(agent_stubs) -implicit:none \
 		-d $@.classes $(agent_sources) && \
 	$(JAR) --create --file $@ --no-manifest --no-compress -C $@.classes . && \

@@ -117,7 +117,8 @@ struct box_call {
 	uint64_t id;
 	pid_t thread;
 	int nr;
-	int args[3]; /* the first three, which the caller can no longer change */
+	int args[3];   /* the first three, which the caller can no longer change */
+	uint64_t path; /* of openat: its address in the caller */
 };
 
 /** Take the call that waits. Returns false if its caller has ended. */
@@ -444,12 +445,25 @@ bool box_has_room(int fd, uint64_t bytes);
 /** See hold.c. @limits is "RESERVE-BYTES,MAX-BYTES". Returns the exit status. */
 int box_hold(const char *dir, const char *limits);
 
-/** Show the request @c to the agent. A new request has a socket to its @holder (taken).
- */
-void box_capture_publish(int classes, const struct jsl_box_capture *c, int holder);
+#define BOX_CAPTURE_PARTS 65 /* the main file, and a segment for each dumping thread */
 
-/** Remove the request @c and its pipes. */
-void box_capture_end(int classes, const struct jsl_box_capture *c);
+/** The heap dump or profile of an instance; see capture.c. */
+struct box_capture {
+	int classes; /* borrowed */
+	uint32_t id; /* 0: there is none, and the members below are not valid */
+	int holder;  /* a socket to `jsl-box hold` */
+	char pipe[JSL_BOX_NAME_SIZE];
+};
+
+/** Show @request to the agent. Only a new request has a @holder (taken). */
+void box_capture_publish(struct box_capture *c, const struct jsl_box_capture *request,
+			 int holder);
+
+/** Remove the files of the capture, if there is one. */
+void box_capture_end(struct box_capture *c);
+
+/** Returns false unless @call is openat, which gets its response here. */
+bool box_capture_serve(const struct box_capture *c, const struct box_call *call);
 
 /** Remove the unpacked archives in @path that have no lock. Returns the exit status. */
 int box_sweep(const char *path);

@@ -269,8 +269,8 @@ struct jsl_box_message {
 	uint32_t is_new_call;		/* DENIED: 0 if only the command is new */
 	uint32_t limit;			/* REACHED: enum jsl_box_limit */
 	uint32_t obstacle;		/* SUSPENDED: enum jsl_box_obstacle */
-	uint32_t serial;		/* PAUSE, and its PAUSED */
-	struct jsl_box_capture capture; /* CAPTURE, END_CAPTURE */
+	uint32_t serial;		/* PAUSE, and its PAUSED; the part for a holder */
+	struct jsl_box_capture capture; /* CAPTURE */
 	uint8_t found[JSL_BOX_COLLECT_MAX]; /* EXITED: each an enum jsl_box_found */
 	/*
 	 * NUL-terminated. FAILED: the layer. DENIED: the call. EXITED: the last denied

@@ -2,8 +2,8 @@
 /*
  * The system-call filter: loads the table into the kernel and answers calls outside it.
  * Such a call waits until jsl-box has let it fail (denials.c), except for the
- * calls in locks.c, syncs.c and watchers.c. jsl-box never reads the memory of a
- * program, which the program could change meanwhile.
+ * calls in capture.c, locks.c, syncs.c and watchers.c. No permission depends on the
+ * memory of a program, which the program could change meanwhile.
  */
 
 #include "config.h"
@@ -12,6 +12,7 @@
 #include "filter_table.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <linux/falloc.h>
 #include <linux/seccomp.h>
 #include <seccomp.h>
@@ -96,9 +97,29 @@ static void add_option(struct draft *d, const struct box_option *o, bool server)
 		    JSL_COUNT(tests), tests);
 }
 
+static bool may_be_instance(const struct box_opts *o)
+{
+	return o->syncs || o->volume != NULL;
+}
+
+/** Only an openat with the flags and the mode of a heap dump goes to capture.c. */
+static void add_openat(struct draft *d)
+{
+	const struct scmp_arg_cmp others[] = {
+		masked(2, O_EXCL, 0),
+		masked(2, O_WRONLY, 0),
+		masked(3, S_IRGRP, S_IRGRP),
+	};
+
+	for (size_t i = 0; i < JSL_COUNT(others); i++)
+		add(d, SCMP_ACT_ALLOW, "openat", 1, &others[i]);
+}
+
 /** True if this box does not simply allow @call, although its table does. */
 static bool is_special(const struct box_opts *o, const char *call)
 {
+	if (strcmp(call, "openat") == 0)
+		return may_be_instance(o);
 	if (strcmp(call, "fallocate") == 0)
 		return o->volume != NULL;
 	return o->syncs && (strcmp(call, "fsync") == 0 ||
@@ -177,6 +198,8 @@ int box_filter_load(const struct box_opts *o, int *ret_listener)
 				 SCMP_ACT_ERRNO(EPERM));
 	add_table(&d, &box_table, o->server);
 	add_pairs(&d, o->sockets);
+	if (may_be_instance(o))
+		add_openat(&d);
 	if (o->sockets)
 		add_sockets(&d, o->server);
 	if (o->application)
@@ -209,6 +232,7 @@ bool box_filter_take(int listener, struct box_call *ret_call)
 		.nr = call.notif.data.nr,
 		.args = {(int)call.notif.data.args[0], (int)call.notif.data.args[1],
 			 (int)call.notif.data.args[2]},
+		.path = call.notif.data.args[1],
 	};
 	return true;
 }

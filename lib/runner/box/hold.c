@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * jsl-box hold: stores the output of the two pipes of capture.c in files without names,
- * and then copies it to standard output; see runner/files/held_file.h. It runs outside
- * the sandbox, and never interprets the bytes.
+ * jsl-box hold: stores the output of the pipes of capture.c in files without names, and
+ * then copies it to standard output; see runner/files/held_file.h. It runs outside the
+ * sandbox, and never interprets the bytes.
  *
- * Newer JDKs write the objects of a heap dump to the second pipe, before they have
- * flushed the names and classes to the first one. Readers need the objects after these,
- * and before the final record.
+ * Newer JDKs write the objects of a heap dump to segments, before they have flushed the
+ * names and classes to the main file. Readers need the objects after these, and before
+ * the final record.
  */
 
 #include "config.h"
@@ -23,77 +23,79 @@
 
 #include "base/util.h"
 
-enum { MAIN, SEGMENTS, PARTS };
+enum { MAIN = 0, PARTS = BOX_CAPTURE_PARTS };
 enum { FINAL_RECORD_BYTES = 9 }; /* HPROF_HEAP_DUMP_END */
 
 struct holder {
-	struct pollfd pipes[PARTS];
+	struct pollfd inputs[PARTS + 1]; /* the pipes, and the socket that brings them */
 	int files[PARTS];
 	uint64_t sizes[PARTS];
-	uint64_t reserve_bytes, max_bytes;
-	int err; /* the first errno */
+	int open_pipes;
+	uint64_t bytes, max_bytes, reserve_bytes;
+	int err; /* 0 or an errno */
 	char data[1 << 16];
 };
 
-/** Returns -1 if the sandbox has ended. */
-static int receive_pipe(void)
+/** Returns false if the sandbox has ended. */
+static bool add_part(struct holder *h)
 {
-	struct pollfd control = {.fd = JSL_BOX_FD_CONTROL, .events = POLLIN};
+	char name[] = "held-XXXXXX";
 	struct jsl_box_message m;
 	int fd;
 
-	(void)poll(&control, 1, -1);
-	(void)box_receive(&m, &fd);
-	return fd;
-}
-
-static void open_part(struct holder *h, const char *dir, int part)
-{
-	char name[] = "held-XXXXXX";
-
-	h->files[part] = chdir(dir) == 0 ? mkstemp(name) : -1;
-	if (h->files[part] < 0 || unlink(name) < 0)
+	if (box_receive(&m, &fd) != sizeof(m) || fd < 0 || m.serial >= PARTS)
+		return false;
+	h->inputs[m.serial].fd = fd;
+	h->open_pipes++;
+	h->files[m.serial] = mkstemp(name);
+	if (h->files[m.serial] < 0 || unlink(name) < 0)
 		h->err = errno;
-	h->pipes[part] = (struct pollfd){.fd = receive_pipe(), .events = POLLIN};
-	if (h->pipes[part].fd < 0)
-		h->err = EPIPE;
+	return true;
 }
 
 /** Returns 0 or an errno. */
 static int store(struct holder *h, int part, size_t len)
 {
 	h->sizes[part] += len;
-	if (h->sizes[MAIN] + h->sizes[SEGMENTS] > h->max_bytes)
+	h->bytes += len;
+	if (h->bytes > h->max_bytes)
 		return EFBIG;
 	if (!box_has_room(h->files[part], h->reserve_bytes + len))
 		return ENOSPC;
 	return box_write_all(h->files[part], h->data, len) ? 0 : errno;
 }
 
-/** This keeps reading after an error, because the JVM stands still until it has written.
- */
+/** This keeps reading after an error, so that the JVM completes its dump as usual. */
 static void read_part(struct holder *h, int part)
 {
-	ssize_t n = read(h->pipes[part].fd, h->data, sizeof(h->data));
+	ssize_t n = read(h->inputs[part].fd, h->data, sizeof(h->data));
 
-	if (n == 0)
-		h->pipes[part].fd = -1;
-	if (n <= 0 || h->err != 0)
-		return;
-	h->err = store(h, part, (size_t)n);
-	for (int i = 0; h->err != 0 && i < PARTS; i++)
-		close(h->files[i]);
+	if (n == 0) {
+		h->inputs[part].fd = -1;
+		h->open_pipes--;
+	} else if (n > 0 && h->err == 0) {
+		h->err = store(h, part, (size_t)n);
+	}
 }
 
+/** All segments arrive before the main pipe ends, so the socket has priority. */
 static void read_parts(struct holder *h)
 {
-	while (h->pipes[MAIN].fd >= 0 || h->pipes[SEGMENTS].fd >= 0) {
-		if (poll(h->pipes, PARTS, -1) < 0)
-			continue;
-		for (int part = 0; part < PARTS; part++)
-			if (h->pipes[part].revents != 0)
-				read_part(h, part);
-	}
+	for (int i = 0; i <= PARTS; i++)
+		h->inputs[i] = (struct pollfd){.fd = -1, .events = POLLIN};
+	h->inputs[PARTS].fd = JSL_BOX_FD_CONTROL;
+	do {
+		while (poll(h->inputs, JSL_COUNT(h->inputs), -1) < 0)
+			;
+		if (h->inputs[PARTS].revents == 0) {
+			for (int part = 0; part < PARTS; part++)
+				if (h->inputs[part].revents != 0)
+					read_part(h, part);
+		} else if (!add_part(h)) {
+			h->err = ESHUTDOWN;
+			return;
+		}
+	} while (h->open_pipes > 0);
 }
 
 static bool print_range(struct holder *h, int part, uint64_t from, uint64_t to)
@@ -111,15 +113,15 @@ static bool print_range(struct holder *h, int part, uint64_t from, uint64_t to)
 
 static bool print(struct holder *h)
 {
-	const struct jsl_box_held head = {.err = (uint64_t)h->err,
-					  .bytes = h->sizes[MAIN] + h->sizes[SEGMENTS]};
+	const struct jsl_box_held head = {.err = (uint64_t)h->err, .bytes = h->bytes};
 	uint64_t split = h->sizes[MAIN] - jsl_min(h->sizes[MAIN], FINAL_RECORD_BYTES);
 
 	if (!box_write_all(STDOUT_FILENO, &head, sizeof(head)) || h->err != 0)
 		return false;
-	return print_range(h, MAIN, 0, split) &&
-	       print_range(h, SEGMENTS, 0, h->sizes[SEGMENTS]) &&
-	       print_range(h, MAIN, split, h->sizes[MAIN]);
+	for (int part = 0; part < PARTS; part++)
+		if (!print_range(h, part, 0, part == MAIN ? split : h->sizes[part]))
+			return false;
+	return print_range(h, MAIN, split, h->sizes[MAIN]);
 }
 
 int box_hold(const char *dir, const char *limits)
@@ -128,10 +130,8 @@ int box_hold(const char *dir, const char *limits)
 
 	signal(SIGXFSZ, SIG_IGN);
 	if (sscanf(limits, "%" SCNu64 ",%" SCNu64, &h.reserve_bytes, &h.max_bytes) != 2 ||
-	    dup2(STDIN_FILENO, JSL_BOX_FD_CONTROL) < 0)
+	    dup2(STDIN_FILENO, JSL_BOX_FD_CONTROL) < 0 || chdir(dir) < 0)
 		return 1;
-	for (int part = 0; part < PARTS; part++)
-		open_part(&h, dir, part);
 	read_parts(&h);
 	return !print(&h);
 }

@@ -50,6 +50,7 @@ struct box {
 	bool in_job;
 	bool limits_fixed;
 	struct box_instance instance;
+	struct box_capture capture;
 	struct box_demand demand;
 	struct box_sleep sleep;
 	struct box_pause pause;
@@ -365,8 +366,8 @@ static void obey(struct box *b, const struct jsl_box_message *m, int fd)
 		break;
 	case JSL_BOX_UNPAUSE: box_pause_end(&b->pause, &b->sleep, b->classes); break;
 	case JSL_BOX_DUMP_THREADS: signal_java(b, SIGQUIT); break;
-	case JSL_BOX_CAPTURE: box_capture_publish(b->classes, &m->capture, fd); break;
-	case JSL_BOX_END_CAPTURE: box_capture_end(b->classes, &m->capture); break;
+	case JSL_BOX_CAPTURE: box_capture_publish(&b->capture, &m->capture, fd); break;
+	case JSL_BOX_END_CAPTURE: box_capture_end(&b->capture); break;
 	case JSL_BOX_COLLECT: b->names = fd; break;
 	case JSL_BOX_WATCHER: box_watchers_resume(&b->watchers, m->err == 0); break;
 	case JSL_BOX_REST: b->in_job = false; break;
@@ -415,7 +416,8 @@ static void read_call(struct box *b)
 		read_control(b);
 	if (!box_filter_take(b->listener, &call))
 		return;
-	if (box_syncs_serve(&call, b->instance.gauges) ||
+	if (box_capture_serve(&b->capture, &call) ||
+	    box_syncs_serve(&call, b->instance.gauges) ||
 	    (allows_locks(b) && box_locks_serve(&call)))
 		return;
 	if (b->opts.application &&
@@ -635,7 +637,7 @@ int main(int argc, char **argv)
 	b.opts.cores = sysconf(_SC_NPROCESSORS_ONLN);
 	if (b.opts.cores < 1)
 		b.opts.cores = 1;
-	b.classes = box_set_up(&b.opts);
+	b.classes = b.capture.classes = box_set_up(&b.opts);
 	box_volume_init(&b.volume, &b.opts);
 	start_java(&b);
 	if (b.opts.application)

@@ -17,10 +17,10 @@ enum {
 	EXTRA_MB = 256		 /* for symbols, or for a profile */
 };
 
-static int tell_box(const struct jsl_runner__capture *c, uint32_t type, const int *holder)
+static int publish(const struct jsl_runner__capture *c, const int *holder)
 {
 	const struct jsl_box_message m = {
-		.type = type,
+		.type = JSL_BOX_CAPTURE,
 		.capture = {.id = c->id,
 			    .kind = c->opts.done != NULL ? c->opts.kind : 0,
 			    .seconds = c->opts.seconds},
@@ -32,7 +32,7 @@ static int tell_box(const struct jsl_runner__capture *c, uint32_t type, const in
 static void end(struct jsl_runner__capture *c, struct jsl_capture result)
 {
 	event_del(&c->timeout);
-	(void)tell_box(c, JSL_BOX_END_CAPTURE, NULL);
+	jsl_runner__vm_tell(c->opts.vm, JSL_BOX_END_CAPTURE, 0);
 	jsl_runner__held_file_free(jsl_steal(&c->file));
 	c->result = result;
 	c->phase = JSL_CAPTURE_IS_DUE;
@@ -87,7 +87,7 @@ static int send_request(struct jsl_runner__capture *c)
 	file.arg = c;
 	err = jsl_runner__held_file_new(&c->file, &file, ends[0]);
 	if (err == 0)
-		err = tell_box(c, JSL_BOX_CAPTURE, &ends[1]);
+		err = publish(c, &ends[1]);
 	if (err != 0)
 		jsl_runner__held_file_free(jsl_steal(&c->file));
 	(void)close(ends[0]);
@@ -135,7 +135,7 @@ void jsl_runner__capture_cancel(struct jsl_runner__capture *c)
 {
 	c->opts.done = NULL;
 	if (c->phase == JSL_CAPTURE_IS_RUNNING)
-		(void)tell_box(c, JSL_BOX_CAPTURE, NULL);
+		(void)publish(c, NULL);
 }
 
 void jsl_runner__capture_tell(struct jsl_runner__capture *c)

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.lang.invoke.MethodHandles;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.Arrays;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
@@ -66,6 +67,8 @@ public class Patient implements HttpHandler {
 		if (path.equals("/files"))
 			return Arrays.toString(new File("/tmp").list()) +
 				Arrays.toString(new File("/jsl/classes").list());
+		if (path.equals("/temporary"))
+			Files.delete(Files.createTempFile(null, null));
 		if (path.equals("/leak"))
 			for (int i = Integer.parseInt(query); i > 0; i--)
 				leaks = new Leak();

@@ -23,7 +23,7 @@ class Captures(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.f = Patient(owner, "f", access="public", limits={"memory_mb": 128})
+        cls.f = Patient(owner, "f", access="keys", limits={"memory_mb": 128})
         cls.f.call(f"/leak?{LEAKS}")
 
     def test_the_list_has_the_heap_use(self) -> None:
@@ -54,6 +54,7 @@ class Captures(unittest.TestCase):
             try:
                 wait_for("the recorder's files", lambda: not self.f.call("/files").startswith("[]"))
                 self.assertIn("another heap dump or profile", self.f.refusal("heap-dump"))
+                self.f.call("/temporary")  # jsl-box sees this file, but must not divert it
             finally:
                 client.terminate()
             self.assertEqual(-signal.SIGTERM, client.wait(WAIT_S))

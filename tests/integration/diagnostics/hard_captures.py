@@ -96,4 +96,16 @@ class NewestJdk(DefaultJdk):
     choice = "newest"
 
 
+class OtherWorkers(unittest.TestCase):
+    def test_a_heap_is_dumped_in_parallel_and_without_a_sandbox(self) -> None:
+        """The JVM uses several threads only if it has at least six processors."""
+        for settings in "", 'runner { isolation = "none" }':
+            with Cluster(settings=settings) as cluster:
+                cluster.peers[0].prefix = prefix_for(*choose_jdks("newest"))
+                f = Patient(cluster.start().gateway.client, "f", server=True,
+                            jvm_options=["-XX:+UseParallelGC"])
+                f.call("/leak?100000")
+                self.assertEqual(100_000, count_leaks(f.capture("heap-dump")))
+
+
 unittest.main()

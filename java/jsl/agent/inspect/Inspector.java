@@ -84,14 +84,11 @@ public final class Inspector extends Thread {
 		reportEnd(request.id, failure);
 	}
 
-	/** The reader of the pipes waits until both have been opened and closed. */
-	@SuppressWarnings("try")
-	private static void capture(Request request) throws Throwable {
+	private static void capture(Request request) throws Exception {
 		request.checkWanted();
-		try (OutputStream pipe = new FileOutputStream(request.pipe());
-				OutputStream segments = new FileOutputStream(request.pipe() + ".p0")) {
+		try (OutputStream pipe = new FileOutputStream(request.pipe())) {
 			if (request.kind == Request.HEAP_DUMP)
-				HotSpot.dumpHeap(request.pipe());
+				HeapDump.write(request, pipe);
 			else
 				Profile.record(request, pipe);
 		}

@@ -5,10 +5,13 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
 import java.time.Duration;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import jdk.jfr.Configuration;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
@@ -35,11 +38,11 @@ final class Profile {
 	private Profile() {
 	}
 
-	static void record(Request request, OutputStream to) throws Throwable {
+	static void record(Request request, OutputStream to) throws Exception {
 		checkDisk(0);
 		checkHeap();
 		if (!FlightRecorder.isInitialized())
-			HotSpot.run("JFR.configure memorysize=2m stackdepth=" + STACK_DEPTH);
+			configure();
 		try (Recording recording = new Recording()) {
 			selectEvents(recording, request);
 			recording.start();
@@ -53,6 +56,15 @@ final class Profile {
 			/* This removes only an empty directory, which the recorder creates again. */
 			new File(System.getProperty("jdk.jfr.repository", "")).delete();
 		}
+	}
+
+	/** Only the command JFR.configure has these settings. */
+	private static void configure() throws JMException {
+		String[] options = {"memorysize=2m", "stackdepth=" + STACK_DEPTH};
+
+		ManagementFactory.getPlatformMBeanServer().invoke(
+			new ObjectName("com.sun.management:type=DiagnosticCommand"), "jfrConfigure",
+			new Object[] {options}, new String[] {String[].class.getName()});
 	}
 
 	private static void checkDisk(long neededBytes) throws Obstacle {
