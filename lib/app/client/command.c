@@ -272,7 +272,7 @@ static const struct command {
 	 "With - for FILE, write to standard output.",
 	 .topic = INSPECT, .summary = "Save a heap dump of a function",
 	 .example = "heap-dump shop shop.hprof"},
-	{"profile", client_profile, 2, 3, 0, CLIENT_SECONDS,
+	{"profile", client_profile, 2, 3, 0, CLIENT_PROFILE,
 	 " NAME[@VERSION] FILE [ID]", "profile takes a function and a file: profile shop shop.jfr",
 	 "Record the busiest instance, or the instance ID, with Java Flight Recorder.\n"
 	 "With - for FILE, write to standard output.",

@@ -7,6 +7,8 @@ import java.util.List;
 
 /** The class paths that the runner gives to its JVMs; see command_layout.c. */
 public final class ClassPath {
+	private static String classes; /* an archive removes this entry from the property */
+
 	private ClassPath() {
 	}
 
@@ -22,9 +24,7 @@ public final class ClassPath {
 
 	/** In a run JVM: the directory of the classes, where jsl-box also puts files for the agent. */
 	public static String classes() {
-		String path = System.getProperty("java.class.path", "") + File.pathSeparator;
-
-		return path.substring(0, path.indexOf(File.pathSeparatorChar));
+		return classes;
 	}
 
 	/**
@@ -37,6 +37,7 @@ public final class ClassPath {
 		int start = path.indexOf(File.pathSeparatorChar);
 		int end = path.indexOf(File.pathSeparatorChar, start + 1);
 
+		classes = start < 0 ? path : path.substring(0, start);
 		if (end > 0)
 			System.setProperty("java.class.path", path.substring(0, start) + path.substring(end));
 	}

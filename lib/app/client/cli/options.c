@@ -84,7 +84,7 @@ static const struct row {
 	{CLIENT_LOG, "since", TEXT, "TIME",
 	 .help = "only lines since 10m, 2h, 1d or 2026-12-18T14:30Z"},
 	{CLIENT_LOG, "tail", WHOLE, "N", .help = "only the newest N lines, up to 1000", .letter = 'n'},
-	{CLIENT_SECONDS, "seconds", WHOLE, "N", .help = "record for N seconds, up to 300",
+	{CLIENT_PROFILE, "seconds", WHOLE, "N", .help = "record for N seconds, up to 300",
 	 .usual = "30"},
 	{CLIENT_VERBOSE, "verbose", FLAG, .help = "print the detailed log"},
 	{CLIENT_FILTER, "status", TEXT, "STATUS",

@@ -46,7 +46,7 @@
 #define CLIENT_ACCEPT_LOSS	  (UINT64_C(1) << 32)
 #define CLIENT_WORKER		  (UINT64_C(1) << 33)
 #define CLIENT_WATCH		  (UINT64_C(1) << 36)
-#define CLIENT_SECONDS		  (UINT64_C(1) << 37)
+#define CLIENT_PROFILE		  (UINT64_C(1) << 37)
 #define CLIENT_SAVE		  (UINT64_C(1) << 38)
 #define CLIENT_TIME_ZONE	  (UINT64_C(1) << 39)
 #define CLIENT_CALL		  (UINT64_C(1) << 40)
