@@ -33,7 +33,7 @@ class Help(unittest.TestCase):
         return {name: " ".join(text.split()) for name, text in OPTION.findall(self.pages[command])}
 
     def test_each_command_has_a_line_in_the_overview(self) -> None:
-        self.assertCountEqual(re.findall(r"\n  ([a-z]+)  +[A-Z]", self.pages["help"]), self.pages)
+        self.assertCountEqual(re.findall(r"\n  ([a-z-]+)  +[A-Z]", self.pages["help"]), self.pages)
 
     def test_each_line_fits_80_columns(self) -> None:
         for line in "".join(self.pages.values()).splitlines():
