@@ -9,6 +9,8 @@ export const { OPEN_URL, LOCKED_URL, TOKEN } = process.env;
 export const VIEWS = ["run", "functions", "tasks", "jobs", "keys", "cluster", "log"];
 export const WIDTHS = [1280, 390];
 const TABS_MAX = 200;
+// The themes differ only in their colours, so the other rules need to run only once.
+const AXE_RULES = { dark: { runOnly: ["color-contrast", "link-in-text-block"] }, light: {} };
 const timeout = 1000 * process.env.WAIT_S;
 
 /** Errors in consoles, uncaught exceptions, and requests to other origins. */
@@ -28,10 +30,11 @@ export const browser = await chromium.launch({
  */
 export async function test(name, body) {
 	if (!name.match(process.argv[2])) return;
+	const start = Date.now();
 	try {
 		await body();
 		assert.deepEqual(complaints, []);
-		console.log(`ok: ${name}`);
+		console.log(`ok: ${name} (${Math.round((Date.now() - start) / 1000)} s)`);
 	} catch (error) {
 		process.exitCode = 1;
 		console.log(`FAILED: ${name}\n${error.stack}`, complaints.splice(0));
@@ -72,13 +75,24 @@ export async function open(address = OPEN_URL, { width = 1280, expected = /^$/, 
 export const sees = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor();
 export const press = (page, name) => page.getByRole("button", { name, exact: true }).first().click();
 
+/** Runs in the browser. */
+function locateFocus(target) {
+	if (!target.isConnected) return "replaced";
+	if (target === document.activeElement) return "target";
+	return document.activeElement.closest(".editor") ? "editor" : "elsewhere";
+}
+
 /** Presses Tab until the control has the focus. Escape first lets Tab leave the editor. */
 export async function tabTo(page, control) {
 	await control.waitFor();
+	// A locator would search the whole page again after each key.
+	let target = await control.elementHandle();
 	for (let i = 0; i < TABS_MAX; i++) {
-		if (await control.evaluate(node => node === document.activeElement)) return;
-		if (await page.evaluate(() => document.activeElement.closest(".editor"))) await page.keyboard.press("Escape");
-		await page.keyboard.press("Tab");
+		const place = await target.evaluate(locateFocus);
+		if (place === "target") return;
+		if (place === "editor") await page.keyboard.press("Escape");
+		if (place === "replaced") target = await control.elementHandle();
+		else await page.keyboard.press("Tab");
 	}
 	assert.fail(`Tab does not reach ${control}`);
 }
@@ -159,9 +173,11 @@ export const newestJob = async () => (await api("GET", "jobs?limit=1")).jobs[0]?
 /** Fails on any finding of axe-core, and if the page is wider than the window. */
 export async function audit(page) {
 	if (!await page.evaluate(() => "axe" in window)) await page.evaluate(axe.source);
-	for (const colorScheme of ["dark", "light"]) {
+	for (const [colorScheme, rules] of Object.entries(AXE_RULES)) {
 		await page.emulateMedia({ colorScheme });
-		const { violations } = await page.evaluate(() => window.axe.run({ preload: false }));
+		// Describing and transferring the elements that pass would take longer than checking them.
+		const options = { ...rules, preload: false, resultTypes: ["violations"] };
+		const violations = await page.evaluate(async options => (await window.axe.run(options)).violations, options);
 		assert.deepEqual(violations.flatMap(v => v.nodes.map(n => `${n.target}: ${n.failureSummary}`)), []);
 	}
 	assert(await page.locator("html, main, section").evaluateAll(

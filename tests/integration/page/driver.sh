@@ -1,19 +1,20 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # shellcheck shell=bash
-# Runs a script of this folder against three peers and two gateways. The second gateway requires a
-# token. Sourced after tests/integration/cluster.sh.
+# Runs a script of this folder against PEERS peers (default 3) and two gateways. The second gateway
+# requires a token. Sourced after tests/integration/cluster.sh.
 # shellcheck disable=SC2154
 folder=$(dirname "${BASH_SOURCE[0]}")
 . "$folder/../../lib/npm.sh"
 
 page_cluster() {
-	cluster_init 3 'runner { slots = 1 output-kb = 16384 wall-ms = 600000 cpu-ms = 600000 }'
+	local id peers=${PEERS:-3}
+	cluster_init "$peers" 'runner { slots = 1 output-kb = 16384 wall-ms = 600000 cpu-ms = 600000 }'
 	cluster_second_gateway
 	token=$(printf '%032d' $$)
 	(umask 077 && echo "$token" >"$dir/token")
 	sed -i "/^gateway 101/s|}|token-file = \"$dir/token\" }|" "$conf"
 	sed -i '/^gateway /s|}$|functions-domain = "fn.localhost" }|' "$conf"
-	for id in 1 2 3; do peer_start $id; done
+	for ((id = 1; id <= peers; id++)); do peer_start $id; done
 	gateway_start
 	start locked "$JSL_BIN/jsl-gateway" --config "$conf" --id 101 --data-dir "$dir/data" \
 		--log-dir "$dir/log"
