@@ -40,7 +40,7 @@ await test("a run goes on when a revoked key is replaced", async () => {
 	const page = await open(LOCKED_URL, { expected: /status of 40[13]/ });
 	await sees(page, "#ask");
 	await audit(page);
-	await enterKey(page, "needs a key", (await api("PUT", "keys/pupil", {})).secret);
+	await enterKey(page, "needs an API key", (await api("PUT", "keys/pupil", {})).secret);
 	await page.reload();
 	await sees(page, "#state", "slots free");
 	assert.equal(await page.getByRole("link", { name: "Log" }).count(), 0);
@@ -51,8 +51,8 @@ await test("a run goes on when a revoked key is replaced", async () => {
 	await sees(page, "#ask", "revoked");
 	await page.keyboard.press("Escape");
 	await run(page, "revoked");
-	await press(page, "Key");
-	await enterKey(page, "another key", TOKEN);
+	await press(page, "API key");
+	await enterKey(page, "another API key", TOKEN);
 	await sees(page, "#out", "Sum: 69");
 });
 

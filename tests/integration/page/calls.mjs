@@ -18,7 +18,7 @@ await test("a call is checked, can be stopped, and works as a command", async ()
 		["/", "Cookie: a=b", "may not set Cookie"],
 	]) {
 		await page.fill("#fn-headers", headers);
-		await call(page, path, "No answer");
+		await call(page, path, "No response");
 		await sees(page, "#fn-answer", text);
 	}
 	await page.fill("#fn-headers", "X-Mood: it's $HOME");
@@ -101,7 +101,7 @@ await test("the log follows, pauses, filters and stays bounded", async () => {
 	await sees(page, "#fn-log div", / g899$/);
 	assert.equal(await page.locator("#fn-log div").count(), 100);
 	await page.route("**/logs?*", route => route.fulfill({ json: { lines: [], next: "", missed: false, unreachable: 2 } }));
-	await sees(page, "#fn-log-problem", "2 workers do not answer");
+	await sees(page, "#fn-log-problem", "2 workers do not respond");
 	assert(await page.locator("#fn-log").evaluate(box => box.scrollHeight - box.scrollTop < box.clientHeight + 2));
 	await press(page, "Clear");
 	await sees(page, "#fn-log-empty", "No lines");

@@ -20,7 +20,7 @@ async function use(page, control, key = "Enter") {
 
 async function signIn(key, width) {
 	const page = await open(LOCKED_URL, { width, expected: /status of 40[134]/ });
-	await enterKey(page, "needs a key", key);
+	await enterKey(page, "needs an API key", key);
 	return page;
 }
 
@@ -52,7 +52,7 @@ async function findsKilledVoter(page) {
 for (const width of WIDTHS) {
 	await test(`an operator finds a killed voter and sees it return, at ${width} px`, async () => {
 		const page = await signIn(TOKEN, width), id = await findsKilledVoter(page);
-		await use(page, link(page, `Log of server ${id}`));
+		await use(page, link(page, `Log of node ${id}`));
 		await sees(page, "#tail div:not([hidden])", `no heartbeat from server ${id}`);
 		for (const line of await shownLines(page)) assert.match(line, RegExp(` ${id}\\b`));
 		await audit(page);
@@ -94,7 +94,7 @@ await test("a key is told why no program runs", async () => {
 	about.nodes[0].unfit = HOSTILE;
 	const json = { ...about, key: { name: "k" }, leader: 1, queue: { waiting: 0, running: 0, slots: 0 } };
 	await page.route("**/about", route => route.fulfill({ json }));
-	await sees(page, "#trouble", /No server can run programs.*Worker 1 cannot start JVMs/s);
+	await sees(page, "#trouble", /No worker can run programs.*Worker 1 cannot start JVMs/s);
 	await sees(page, "#cluster-nodes", `unfit ${HOSTILE}`);
 	await audit(page);
 	await page.route("**/about", () => {});

@@ -29,7 +29,7 @@ async function until(what, probe) {
 async function signIn(secret, address) {
 	const device = { timezoneId: "Asia/Kolkata" };
 	const page = await open(`${LOCKED_URL}/#${address}`, { device, expected: /status of 40[14]/ });
-	await enterKey(page, "needs a key", secret);
+	await enterKey(page, "needs an API key", secret);
 	return page;
 }
 
@@ -40,10 +40,10 @@ async function chooseClassList(page) {
 
 /** Returns the secrets in the order of the class list. */
 async function createKeys(page) {
-	await press(page, "Keys for a class…");
+	await press(page, "API keys for a class…");
 	await chooseClassList(page);
 	await press(page, "Create");
-	await sees(page, "#notice", "Created 30 keys");
+	await sees(page, "#notice", "Created 30 API keys");
 	const rows = cells(await downloaded(page, "Download CSV"));
 	await press(page, "Done");
 	return rows.slice(1).map(row => row[2]);

@@ -42,7 +42,7 @@ export async function call(page, path, verdict) {
 
 export async function openAs(key, hash, options) {
 	const page = await open(`${LOCKED_URL}/${hash}`, { expected: /status of 401/, ...options });
-	await enterKey(page, "needs a key", key);
+	await enterKey(page, "needs an API key", key);
 	return page;
 }
 

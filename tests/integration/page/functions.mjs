@@ -83,7 +83,7 @@ async function configure(page, name) {
 	await accept(page);
 	await sees(page, "#fn-variables", "CITY");
 	await use(page, button(page, "Set the schedule…"));
-	await type(page, control(page, "Times"), "@yearly");
+	await type(page, control(page, "Cron schedule"), "@yearly");
 	await audit(page);
 	await accept(page);
 	await sees(page, "#fn-schedule", /@yearly.*Next run\d/);
@@ -149,24 +149,24 @@ await test("a key sees only what it may use", async () => {
 	await putAs(ann, "anns-task", { cases: [{ expected: "1" }], private: true });
 	const page = await openAs(ann, "#functions/anns/settings", { expected: /status of 40[01]/ });
 	const become = async key => {
-		await press(page, "Key");
-		await enterKey(page, "another key", key);
+		await press(page, "API key");
+		await enterKey(page, "another API key", key);
 	};
 	const buttons = ["Change the access…", "Change the resources…", "Delete the function…"];
 	await sees(page, "#fn-variables", "CITY");
 	assert.deepEqual(await shownNames(page, "#fn-tab-settings button"), ["Add a variable…", "Replace…", "Remove…", ...buttons]);
 	await press(page, "Change the access…");
-	assert.deepEqual(await control(page, "Who may call").locator("option").allTextContents(), ["Only its owner", "Every key"]);
+	assert.deepEqual(await control(page, "Who may call").locator("option").allTextContents(), ["Only its owner", "Every API key"]);
 	await page.keyboard.press("Escape");
 	await become(TOKEN);
-	await sees(page, "#fn-variables-hint", "Only the key ann");
+	await sees(page, "#fn-variables-hint", "Only the API key ann");
 	assert.deepEqual(await shownNames(page, "#fn-tab-settings button"), ["Remove…", "Change the owner…", buttons[0], "Add a domain…", ...buttons.slice(1)]);
 	await link(page, "Functions").click();
 	assert.equal(await link(page, "anns-task").getAttribute("href"), "#tasks/anns-task");
 	await link(page, "anns").click();
 	await call(page, "/", "200");
 	await become(bob);
-	await sees(page, "#fn-answer", "Send a call");
+	await sees(page, "#fn-answer", "Send a request");
 	assert.deepEqual(await shownNames(page, "#fn-page :is(a, button)"), ["Functions", "Copy", "Copy", "Send", "Copy"]);
 	await link(page, "Functions").click();
 	assert.equal(await link(page, "anns-task").getAttribute("href"), "#solve/anns-task");

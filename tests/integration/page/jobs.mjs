@@ -9,8 +9,8 @@ import { type } from "./keyboard.mjs";
 
 const hashOf = page => new URL(page.url()).hash;
 const keyControls = async page => [
-	await page.locator("#view-jobs th:visible", { hasText: "Key" }).count(),
-	await page.getByRole("searchbox", { name: "Key" }).count(),
+	await page.locator("#view-jobs th:visible", { hasText: "API key" }).count(),
+	await page.getByRole("searchbox", { name: "API key" }).count(),
 ];
 
 await test("jobs are paged, filtered, cancelled and run again", async () => {
@@ -52,7 +52,7 @@ await test("keys and Run again appear only where they work", async () => {
 	for (const name of ["ada", "alan"]) await call(secrets[name], "POST", "jobs", { function: "sum", source: "class" });
 	const [teacher, student] = await Promise.all(["teacher", "ada"].map(async name => {
 		const page = await open(`${LOCKED_URL}/#jobs`, { expected: /status of 401/ });
-		await enterKey(page, "needs a key", secrets[name]);
+		await enterKey(page, "needs an API key", secrets[name]);
 		return page;
 	}));
 	await sees(teacher, "#job-rows", "No jobs yet");
@@ -60,7 +60,7 @@ await test("keys and Run again appear only where they work", async () => {
 	await type(teacher, "Function", "sum");
 	await sees(teacher, "#job-rows", "alan");
 	assert.deepEqual(await keyControls(teacher), [1, 1]);
-	await type(teacher, "Key", "ada");
+	await type(teacher, "API key", "ada");
 	await sees(teacher, "#job-rows tr:only-child", "ada");
 	assert.equal(hashOf(teacher), "#jobs?function=sum&key=ada");
 

@@ -14,15 +14,15 @@ const works = async secret => (await send(secret, "GET", "about")).ok;
 
 /** True if the dialog for another key says that secrets would be lost. */
 async function warnsOfSecrets(page) {
-	await choose(page, "Key");
+	await choose(page, "API key");
 	const text = await dialog(page).innerText();
 	await audit(page);
 	await choose(page, "Close");
-	return text.includes("Another key discards them");
+	return text.includes("Another API key discards them");
 }
 
 async function createAndChange(page, name) {
-	await choose(page, "New key…");
+	await choose(page, "New API key…");
 	await type(dialog(page), "Name", name);
 	await hit(dialog(page).getByLabel("Hosting"), "Space");
 	await audit(page);
@@ -52,9 +52,9 @@ async function createAndChange(page, name) {
 for (const width of WIDTHS) {
 	await test(`an administrator creates, changes, renews and deletes a key (${width})`, async () => {
 		const page = await open(LOCKED_URL, { width, expected: /status of 401/ });
-		await enterKey(page, "needs a key", TOKEN);
-		await follow(page, "Keys");
-		await sees(page, "#keys-rows", "No keys yet");
+		await enterKey(page, "needs an API key", TOKEN);
+		await follow(page, "API keys");
+		await sees(page, "#keys-rows", "No API keys yet");
 		await audit(page);
 		const old = await createAndChange(page, "shop");
 
@@ -74,7 +74,7 @@ for (const width of WIDTHS) {
 
 		await choose(page, "Delete (shop)");
 		await choose(page, "Delete");
-		await sees(page, "#keys-rows", "No keys yet");
+		await sees(page, "#keys-rows", "No API keys yet");
 	});
 }
 
@@ -84,7 +84,7 @@ await test("a class gets the keys that jsl-client gives it, and existing keys st
 	const expected = await client("key", "--from", list, "--prefix", "3b-", "--dry-run");
 	await newKey("3b-alan-turing", { share: 3 });
 	const page = await open(`${OPEN_URL}/#keys`, { expected: /status of 400/ });
-	await choose(page, "Keys for a class…");
+	await choose(page, "API keys for a class…");
 	await type(page, "Names or rows", "Name\nAda Lovelace\nada lovelace");
 	await choose(page, "Create");
 	await sees(page, "dialog [role=alert]", "line 3: 'ada lovelace' would share the key ada-lovelace");
@@ -97,7 +97,7 @@ await test("a class gets the keys that jsl-client gives it, and existing keys st
 	await type(page, "Share", "5");
 	await audit(page);
 	await choose(page, "Create");
-	await sees(page, "#notice", "Created 7 keys. Left 1 existing key unchanged.");
+	await sees(page, "#notice", "Created 7 API keys. Left 1 existing API key unchanged.");
 	await audit(page);
 	assert(await warnsOfSecrets(page));
 	const csv = await downloaded(page, "Download CSV");
@@ -107,7 +107,7 @@ await test("a class gets the keys that jsl-client gives it, and existing keys st
 	assert.equal((await api("GET", "keys/3b-alan-turing")).share, 3);
 	assert.equal((await api("GET", "keys/3b-ada-lovelace")).submit_only, true);
 	await choose(page, "Done");
-	await type(page, "Find a key", "TURING");
+	await type(page, "Find an API key", "TURING");
 	await sees(page, "#keys-rows tr:only-child", "3b-alan-turing");
 });
 
@@ -150,7 +150,7 @@ await test("only teachers get grade sheets, and their size is limited", async ()
 await test("a name that exists is refused, and a key sees no keys", async () => {
 	const secret = await newKey("mine");
 	const page = await open(`${OPEN_URL}/#keys`);
-	await choose(page, "New key…");
+	await choose(page, "New API key…");
 	await type(dialog(page), "Name", "mine");
 	await hit(dialog(page).getByLabel("Hosting"), "Space");
 	await choose(page, "Create");
@@ -158,10 +158,10 @@ await test("a name that exists is refused, and a key sees no keys", async () => 
 	assert.equal((await api("GET", "keys/mine")).hosting, false);
 
 	const other = await open(`${LOCKED_URL}/#keys`, { expected: /status of 401/ });
-	await enterKey(other, "needs a key", secret);
+	await enterKey(other, "needs an API key", secret);
 	await sees(other, "#keys-rows", "Only administrators");
 	assert.equal(await other.locator("#view-keys").getByRole("button").count(), 0);
-	assert.equal(await control(other, "link", "Keys").count(), 0);
+	assert.equal(await control(other, "link", "API keys").count(), 0);
 });
 
 await browser.close();

@@ -24,7 +24,7 @@ const functionsOf = async key => (await api("GET", "functions")).functions.filte
 
 async function openAs(name, rights, width) {
 	const page = await open(LOCKED_URL, { width, expected: /status of 401/ });
-	await enterKey(page, "needs a key", (await api("PUT", `keys/${name}`, rights)).secret);
+	await enterKey(page, "needs an API key", (await api("PUT", `keys/${name}`, rights)).secret);
 	await sees(page, "#user", name);
 	return page;
 }
@@ -52,8 +52,8 @@ for (const width of WIDTHS) {
 		assert.deepEqual((await functionsOf(name)).map(fn => [fn.access, fn.version]), [["owner", 4]]);
 		assert.equal(await newestJob(), job);
 
-		await press(page, "Key");
-		await enterKey(page, "another key", TOKEN);
+		await press(page, "API key");
+		await enterKey(page, "another API key", TOKEN);
 		await sees(page, "#user", "Admin access");
 		assert.equal(await page.textContent("#response"), "");
 		assert.equal(await field(page, "headers").inputValue(), "");

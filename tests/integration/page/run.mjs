@@ -222,7 +222,7 @@ await test("output goes on without gaps or repeats after a lost gateway", async 
 	await run(page, "Running", COUNT);
 	await sees(page, "#out", /\n2\n/);
 	order("kill gateway");
-	for (const place of ["#trouble", "#verdict"]) await sees(page, place, "does not answer");
+	for (const place of ["#trouble", "#verdict"]) await sees(page, place, "does not respond");
 	const shown = (await page.textContent("#out")).split("\n").length;
 	order("start gateway");
 	await sees(page, "#out", RegExp(`\n${shown + 5}\n`));

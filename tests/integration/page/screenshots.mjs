@@ -75,7 +75,7 @@ async function shootDetails(page) {
 	await shootAt(page, "functions/hello/log", "#fn-page", "GET /19");
 	await shootAt(page, "functions/hello/metrics", "#fn-graphs .chart svg");
 	await shootAt(page, "functions/hello/versions", "#fn-page", "prod");
-	await shootAt(page, "functions/hello/settings", "#fn-page", "Variables");
+	await shootAt(page, "functions/hello/settings", "#fn-page", "Environment variables");
 }
 
 async function shootDialogs(page) {
@@ -85,12 +85,12 @@ async function shootDialogs(page) {
 	await shoot(page, "deploy");
 	await page.keyboard.press("Escape");
 	await visit(page, "keys");
-	await press(page, "New key…");
+	await press(page, "New API key…");
 	await page.getByRole("dialog").getByLabel("Name").first().fill(`shop-${page.viewportSize().width}`);
 	await shoot(page, "new-key");
 	await press(page, "Create");
 	await sees(page, "#keys-secret-rows code");
-	await press(page, "Key");
+	await press(page, "API key");
 	await shoot(page, "other-key");
 	await press(page, "Close");
 	await press(page, "Done");

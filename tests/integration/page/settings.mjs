@@ -71,12 +71,12 @@ await test("resources, access, variables, aliases and the schedule change", asyn
 	await api("PUT", "functions/tuned/aliases/prod", { version: 1 });
 	const page = await open(`${OPEN_URL}/#functions/tuned/settings`, { expected: /status of 400/ });
 	await press(page, "Change the resources…");
-	await control(page, "Time for a call").fill("2.5");
-	await control(page, "Fewest instances").fill("9");
+	await control(page, "Call timeout").fill("2.5");
+	await control(page, "Minimum instances").fill("9");
 	await submit(page);
 	await refusal(page, "max_instances allows 8");
 	await audit(page);
-	await control(page, "Fewest instances").fill("0");
+	await control(page, "Minimum instances").fill("0");
 	await control(page, "Repeat").selectOption("true");
 	await accept(page);
 	await press(page, "Change the access…");
@@ -85,7 +85,7 @@ await test("resources, access, variables, aliases and the schedule change", asyn
 	await press(page, "Replace CITY");
 	await control(page, "New value").fill("Oslo");
 	await accept(page);
-	for (const name of ["Remove OLD", "End the schedule…"]) {
+	for (const name of ["Remove OLD", "Remove the schedule…"]) {
 		await press(page, name);
 		await accept(page);
 	}

@@ -27,7 +27,7 @@ const newKey = async (name, fields = {}) => (await api("PUT", `keys/${name}`, fi
 
 async function openAs(key, address, width, expected = /status of 40[14]/) {
 	const page = await open(`${LOCKED_URL}/#${address}`, { width, expected });
-	await enterKey(page, "needs a key", key);
+	await enterKey(page, "needs an API key", key);
 	return page;
 }
 
@@ -57,7 +57,7 @@ for (const width of WIDTHS) {
 		await audit(page);
 		await submit(page, printing("2 * n"), "Accepted");
 		await submit(page, printing("n"), "0 of 3 cases are ok");
-		await sees(page, "details[open]", /Input2Must print4Output2/);
+		await sees(page, "details[open]", /Input2Expected output4Output2/);
 		await sees(page, "#solve-standing", /solved.*3 of 3.*3 attempts/);
 		await choose(page, "Open the best");
 		await choose(page, "Replace");
@@ -85,8 +85,8 @@ await test("each task and each key has its own draft", async () => {
 		await go(address);
 		assert.equal(await source(page), text);
 	}
-	await press(page, "Key");
-	await enterKey(page, "another key", await newKey("cyd"));
+	await press(page, "API key");
+	await enterKey(page, "another API key", await newKey("cyd"));
 	await sees(page, ".editor", "public class Main");
 });
 
@@ -100,8 +100,8 @@ await test("a task that loads between two frames shows the next student's draft"
 		const answer = { ok: true, json: async () => task };
 		globalThis.fetch = async (url, init) => (url === path ? answer : slowFetch(url, init));
 	}, next);
-	await press(page, "Key");
-	await enterKey(page, "another key", next);
+	await press(page, "API key");
+	await enterKey(page, "another API key", next);
 	await sees(page, ".editor", "public class Main");
 });
 
@@ -109,14 +109,14 @@ await test("the next user of a browser does not get the teacher's draft", async 
 	const teacher = await newKey("hal"), student = await newKey("ida");
 	const page = await openAs(teacher, "run");
 	await setSource(page, "// the solution");
-	await press(page, "Key");
-	await enterKey(page, "another key", student);
+	await press(page, "API key");
+	await enterKey(page, "another API key", student);
 	await sees(page, ".editor", "public class Main");
 	for (const [key, text] of [[student, "public class Main"], [teacher, "// the solution"]]) {
 		const tab = await page.context().newPage();
 		await tab.goto(LOCKED_URL);
 		assert.doesNotMatch(await source(tab), /the solution/);
-		await enterKey(tab, "needs a key", key);
+		await enterKey(tab, "needs an API key", key);
 		await sees(tab, ".editor", text);
 	}
 });
@@ -133,13 +133,13 @@ await test("a change of key takes the teacher's output and log off the screen", 
 	const key = await newKey("gus");
 	const page = await open(LOCKED_URL, { expected: /status of 40[134]/ });
 	const changeKey = async secret => {
-		await press(page, "Key");
-		await enterKey(page, "another key", secret);
+		await press(page, "API key");
+		await enterKey(page, "another API key", secret);
 	};
-	await enterKey(page, "needs a key", TOKEN);
+	await enterKey(page, "needs an API key", TOKEN);
 	await run(page, "Done", "System.out.print(6 * 7);");
 	await changeKey(key);
-	await sees(page, "#verdict", "belong to another key");
+	await sees(page, "#verdict", "belong to another API key");
 	assert.equal(await page.textContent("#out"), "");
 	await changeKey(TOKEN);
 	await visit(page, "log");

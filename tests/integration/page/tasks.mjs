@@ -21,7 +21,7 @@ const buttons = page => page.locator("#view-tasks").getByRole("button").allInner
 /** A refresh gets 404 if it meets the deletion of its task. */
 async function signIn(secret, address, width) {
 	const page = await open(`${LOCKED_URL}/${address}`, { width, expected: /status of 4(01|04|22)/ });
-	await enterKey(page, "needs a key", secret);
+	await enterKey(page, "needs an API key", secret);
 	return page;
 }
 
@@ -127,14 +127,14 @@ await test("another key, or none, sees nothing of the former one", async () => {
 	const page = await signIn(author, "#tasks/quiz/change");
 	const become = async (key, selector, text) => {
 		await page.click("#login");
-		await enterKey(page, "another key", key);
+		await enterKey(page, "another API key", key);
 		await sees(page, `${selector}:visible`, text);
 	};
 	await sees(page, "#tasks-form-title", "Change quiz");
 	await become(reader, "#tasks-loading", "Only the owner");
 	await become(author, "#tasks-form-title", "Change quiz");
 	await type(page, "Expected output", "43");
-	await become(reader, "#tasks-loading", "changes of another key");
+	await become(reader, "#tasks-loading", "changes of another API key");
 	assert(await page.isHidden("#tasks-form"));
 	await become(author, "#tasks-form-title", "Change quiz");
 	await save(page, "Version 2");
@@ -291,7 +291,7 @@ await test("an administrator chooses the owner of a key's task, and transfers it
 	await choose(page, "Change");
 	await type(page, "Expected output", "hidden");
 	await choose(page, "Save");
-	await sees(page, "dialog[open]", "belongs to the key squatter");
+	await sees(page, "dialog[open]", "belongs to the API key squatter");
 	await audit(page);
 	await page.keyboard.press("Escape");
 	await sees(page, "#tasks-refusal", "Nothing was stored");

@@ -22,13 +22,13 @@ await test("a request with a body may take two minutes", async () => {
 		const held = new Promise(resolve => (hold = resolve));
 		await page.route(`**/keys/${name}`, route =>
 			route.request().method() === "PUT" ? hold(route) : route.continue());
-		await press(page, "New key…");
+		await press(page, "New API key…");
 		await page.getByRole("dialog").getByLabel("Name").fill(name);
 		await press(page, "Create");
 		const route = await held;
 		await page.clock.fastForward(1000 * seconds);
 		if (name === "lost") {
-			await sees(page, "dialog[open]", "does not answer");
+			await sees(page, "dialog[open]", "does not respond");
 		} else {
 			await route.continue();
 			await sees(page, "#keys-secret-rows code");

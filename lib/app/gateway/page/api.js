@@ -28,7 +28,7 @@ const failure = (status, text) => Object.assign(new Error(text), { status });
 
 /** @returns {never} */
 export function lost() {
-	throw failure(NO_ANSWER, "The gateway does not answer. The page keeps trying.");
+	throw failure(NO_ANSWER, "The gateway does not respond. The console keeps trying.");
 }
 
 /** Throws the error for a refused request. The user may have changed the key in the meantime. */
@@ -37,15 +37,15 @@ async function refused(answer, sentKey) {
 	const problem = await answer.json().catch(() => ({}));
 	const { detail } = problem;
 	if (status === 401) {
-		const why = sentKey ? "The key is unknown or revoked" : "This cluster needs a key";
+		const why = sentKey ? "The API key is unknown or revoked" : "This cluster needs an API key";
 		if (sentKey === key && !asked) {
 			askKey(why);
 			asked = true;
 		}
-		throw failure(status, `${why}. Choose Key to enter one.`);
+		throw failure(status, `${why}. Choose API key to enter one.`);
 	}
 	if (!detail && status > 501) lost(); // A proxy has answered.
-	const text = detail ?? `The gateway answers with status ${status}.`;
+	const text = detail ?? `The gateway responded with status ${status}.`;
 	throw Object.assign(failure(status, text), { problem });
 }
 
@@ -90,7 +90,7 @@ export async function retry(work, signal, report) {
 	}
 }
 
-$("login").onclick = () => askKey("Use another key");
+$("login").onclick = () => askKey("Use another API key");
 $("close").onclick = () => $("ask").close();
 $("ask").onsubmit = () => {
 	key = $("key").value.trim();

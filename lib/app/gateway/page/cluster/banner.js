@@ -56,7 +56,7 @@ function show(about) {
 
 function showError({ status, message }) {
 	clearTimeout(staleTimer);
-	setMark(status === 401 ? "No key" : "No answer", "bad");
+	setMark(status === 401 ? "No API key" : "No response", "bad");
 	showProblems([{ status: "down", code: `${status}`, node: null, detail: message }]);
 	$("trouble-link").hidden = true;
 }

@@ -14,7 +14,7 @@ function fact(name, value, note, tone = "") {
 /** @param {About} about */
 function leaderFact({ leader, epoch }) {
 	if (leader === null) return fact("Leader", "None", "jobs wait for an election", "bad");
-	return fact("Leader", `Server ${leader}`, `epoch ${epoch}`);
+	return fact("Leader", `Node ${leader}`, `epoch ${epoch}`);
 }
 
 /** @param {About} about */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The table of the servers. The gateway lists the voters and the live nodes. The page remembers
+// The table of the nodes. The gateway lists the voters and the live nodes. The page remembers
 // other nodes that it has seen, so that a worker cannot disappear unnoticed.
 import { el, row, small, wide } from "../dom.js";
 import { visible } from "../format.js";
@@ -60,7 +60,7 @@ function journalCell(id, { voters }) {
 }
 
 function logLink(id) {
-	return el("a", { href: `#log?server=${id}`, ariaLabel: `Log of server ${id}` }, "Log");
+	return el("a", { href: `#log?server=${id}`, ariaLabel: `Log of node ${id}` }, "Log");
 }
 
 /**
@@ -91,7 +91,7 @@ export function columns({ health }) {
 	return el(
 		"tr",
 		"",
-		...["Server", "State", "Role", "Votes"].map(name => head(name)),
+		...["Node", "State", "Role", "Votes"].map(name => head(name)),
 		health && head("Journal", "wide"),
 		head("Slots"),
 		head("Address", "wide"),

@@ -4,7 +4,7 @@
 
 const NO_LEADER = "There is no leader. Jobs wait until a majority of the voters is up.";
 const NO_STORE = "The leader cannot store jobs now, so they wait.";
-const NO_WORKER = "No server can run programs, so jobs wait.";
+const NO_WORKER = "No worker can run programs, so jobs wait.";
 
 /** @returns {ClusterProblem} */
 const problem = (status, code, node, detail) => ({ status, code, node, detail });

@@ -58,7 +58,7 @@ function showNothing(text) {
 }
 
 showNothing("Loading…");
-onAbout(show, () => showNothing("The servers appear when the gateway answers."));
+onAbout(show, () => showNothing("The nodes appear when the gateway responds."));
 $("cluster-load").append(graphs("history", CHARTS));
 
 /** The session and the graphs keep the view up to date. */

@@ -8,8 +8,8 @@ import { change, current } from "./current.js";
 import { ownerName, transferForm } from "./owner.js";
 import { putFunction } from "./routes.js";
 
-const PRIVATE = "Other keys give only input, and get only the answer";
-const OPEN = "Other keys get its traces, and can use its files and tests in their jobs";
+const PRIVATE = "Other API keys give only input, and get only the result";
+const OPEN = "Other API keys get its traces, and can use its files and tests in their jobs";
 
 /** @param {OpenFunction} fn */
 function isAlwaysPrivate({ kind, env, request = {} }) {
@@ -31,7 +31,7 @@ function set() {
 	return change({
 		title: `Access to ${fn.name}`,
 		content: [
-			field("Who may call it", access, "This holds for all versions."),
+			field("Who may call it", access, "This applies to all versions."),
 			isAlwaysPrivate(fn) ? "" : checkboxLabel(isPrivate, `Private. ${effect}.`),
 		],
 		verb: "Save",

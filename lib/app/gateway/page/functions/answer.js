@@ -9,7 +9,7 @@ import { pageOf } from "./routes.js";
 
 const CAUSE_CHARS = 32 * 1024;
 const REDIRECT =
-	"The function has answered with a redirect. Browsers hide its status and its target, " +
+	"The function responded with a redirect. Browsers hide its status and its target, " +
 	"so use curl --include to see them.";
 const INCOMPLETE = {
 	open: "The response is still arriving. Choose Stop to close it.",
@@ -92,7 +92,7 @@ function bodyParts({ response: { headers }, bytes, state }) {
 function footOf({ response: { headers }, bytes }, fn) {
 	const parts = [];
 	if (bytes.length) {
-		const onclick = () => download(`${fn.name}-answer`, [bytes], "application/octet-stream");
+		const onclick = () => download(`${fn.name}-response`, [bytes], "application/octet-stream");
 		parts.push(el("button", { onclick }, `Download ${size(bytes.length)}`));
 	}
 	const id = headers.get("JSL-Request-Id");

@@ -84,7 +84,7 @@ async function send() {
 	try {
 		show(await receive(requestOf(readCall(), mine.signal), show));
 	} catch (error) {
-		if (!mine.signal.aborted) showNoAnswer("No answer", "bad", error.message);
+		if (!mine.signal.aborted) showNoAnswer("No response", "bad", error.message);
 		else if (stopper === mine) showNoAnswer("Stopped", "", STOPPED);
 	}
 	if (stopper !== mine) return;
@@ -129,7 +129,7 @@ export const callTab = {
 		setStopper(null);
 		$("fn-request").reset();
 		$("fn-version").replaceChildren();
-		showNoAnswer("", "", "Send a call, or press Ctrl+Enter.");
+		showNoAnswer("", "", "Send a request, or press Ctrl+Enter.");
 	},
 };
 

@@ -3,7 +3,7 @@
 import { el } from "../dom.js";
 
 /** @type {Record<Access, string>} */
-export const CALLERS = { owner: "Only its owner", keys: "Every key", public: "Everybody" };
+export const CALLERS = { owner: "Only its owner", keys: "Every API key", public: "Everybody" };
 
 /** @type {Record<string, string>} */
 export const EVENTS = {
@@ -28,7 +28,7 @@ export function select(choices, chosen) {
 export const checkboxLabel = (box, text) => el("label", "check", box, el("span", "", text));
 
 export function accessSelect(access, hosting) {
-	const choices = Object.entries({ ...CALLERS, public: `${CALLERS.public}, without a key` });
+	const choices = Object.entries({ ...CALLERS, public: `${CALLERS.public}, without an API key` });
 	return select(
 		choices.filter(([value]) => value !== "public" || hosting),
 		access,

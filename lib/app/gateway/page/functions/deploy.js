@@ -11,7 +11,7 @@ import { goTo, listFunctions, pageOf, patchFunction, pathOf, putFunction } from 
 
 const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/;
 const NAME_RULE = "1 to 64 letters, digits, dots, hyphens or underscores";
-const PRIVATE = "Private. Other keys get no traces, files or tests. Handlers are always private.";
+const PRIVATE = "Private. Other API keys get no traces, files or tests. Handlers are always private.";
 const CODE = ["source", "sources", "archive"];
 const EMPTY_EDITOR = { args: null, stdin: null, cases: null, jdk: null };
 
@@ -44,7 +44,7 @@ async function confirmVersion({ name, version, task, request = {} }, fields) {
 		title: `Add a version to ${name}?`,
 		content: [
 			el("p", "", effect),
-			small("Access, variables, aliases and the schedule stay as they are."),
+			small("Access, environment variables, aliases and the schedule stay as they are."),
 			names && checkboxLabel(keep, `Keep these settings of version ${version}: ${names}`),
 		],
 		verb: `Deploy version ${version + 1}`,

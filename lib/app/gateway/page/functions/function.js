@@ -52,7 +52,7 @@ function showHeading(fn) {
 	$("fn-edit").href = `#edit/${fn.name}`;
 	const port = location.port && `:${location.port}`;
 	const places = [place("URL", urlOf(fn.name))];
-	if (fn.host) places.push(place("Own host", `${location.protocol}//${fn.host}${port}/`));
+	if (fn.host) places.push(place("Host name", `${location.protocol}//${fn.host}${port}/`));
 	if (fn.volume_status) places.push(["Volume", ...volumeUsage(fn.volume_status)]);
 	fill($("fn-places"), facts(places));
 }

@@ -123,7 +123,7 @@ function show({ lines, next, missed, unreachable }) {
 	since = next;
 	keepingEnd(() => append([...gap, ...lines.map(entryOf)]));
 	const workers = unreachable === 1 ? "1 worker does" : `${unreachable} workers do`;
-	warn(unreachable ? `${workers} not answer. Lines may come later.` : "");
+	warn(unreachable ? `${workers} not respond. Lines may come later.` : "");
 	showState();
 }
 

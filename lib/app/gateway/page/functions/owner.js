@@ -6,7 +6,7 @@ import { el } from "../dom.js";
 import { select } from "./controls.js";
 
 const ADMINS = ["@admin", "The administrators"];
-const EFFECT = "The owner can read all versions, variables, hidden tests and results.";
+const EFFECT = "The owner can read all versions, environment variables, hidden tests and results.";
 
 /** @param {FunctionVersion} fn The result is null for the administrators. */
 export const ownerName = ({ key, key_deleted }) => (key_deleted ? `${key} (deleted)` : key);
@@ -36,7 +36,7 @@ export async function transferForm(fn, put) {
  * @param {FunctionVersion} fn
  */
 export async function confirmOwner({ name, key }) {
-	const text = `${name} belongs to the key ${key}, which could read its hidden tests and code.`;
+	const text = `${name} belongs to the API key ${key}, which could read its hidden tests and code.`;
 	const { input, node } = ownerControl([key], null);
 	const content = [el("p", "", text), node];
 	if (await showForm({ title: `Who should own ${name}?`, content, verb: "Continue" }))

@@ -41,7 +41,7 @@ async function readBody(answer) {
 export async function receive(request, onProgress) {
 	const start = performance.now();
 	const response = await fetch(request).catch(() => {
-		throw Error("The gateway does not answer. The call may have run.");
+		throw Error("The gateway does not respond. The call may have run.");
 	});
 	/** @type {CallAnswer} */
 	const answer = { response, bytes: new Uint8Array(), state: "open", ms: 0 };

@@ -78,8 +78,8 @@ const RESOURCES = [
 	{ name: "disk_mb", label: "Temporary disk", unit: "MB", ...OF_APPLICATION },
 	{ name: "archive_mb", label: "Unpacked archive", unit: "MB", ...OF_APPLICATION },
 	{ name: "processes", label: "Threads", ...OF_APPLICATION },
-	{ name: "wall_ms", label: "Time for a call", ...SECOND, isLimit: true },
-	{ name: "cpu_ms", label: "CPU time for a call", ...SECOND, isLimit: true },
+	{ name: "wall_ms", label: "Call timeout", ...SECOND, isLimit: true },
+	{ name: "cpu_ms", label: "CPU time per call", ...SECOND, isLimit: true },
 	...TITLED.filter(isScaling).map(resourceOf),
 	...TITLED.filter(field => !isScaling(field)).map(resourceOf),
 ];

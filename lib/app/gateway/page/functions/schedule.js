@@ -25,7 +25,7 @@ function set() {
 		title: `Run ${name} on a schedule`,
 		content: [
 			field(
-				"Times",
+				"Cron schedule",
 				input,
 				"Minute, hour, day, month and weekday, as in crontab and in UTC.",
 			),
@@ -39,9 +39,9 @@ function set() {
 function end() {
 	const { name, schedule } = current();
 	const options = {
-		title: `End the schedule of ${name}?`,
-		content: [el("p", "", `No further job starts at ${schedule}. A job that runs goes on.`)],
-		verb: "End",
+		title: `Remove the schedule of ${name}?`,
+		content: [el("p", "", `No further job starts at ${schedule}. A running job continues.`)],
+		verb: "Remove",
 		danger: true,
 		submit: () => putFunction(name, { schedule: null }),
 	};
@@ -50,9 +50,9 @@ function end() {
 
 /** @param {OpenFunction} fn */
 function nextRun({ next_run, hosting, key_deleted }) {
-	if (key_deleted) return ["None, because the owner's key is deleted"];
+	if (key_deleted) return ["None, because the owner's API key is deleted"];
 	if (!next_run)
-		return [`None, because ${hosting ? "there is no code" : "the key lacks hosting"}`];
+		return [`None, because ${hosting ? "there is no code" : "the API key lacks hosting"}`];
 	const isLate = Date.now() - Date.parse(next_run) > LATE_MS;
 	const remark = isLate
 		? el("span", "busy", "It is late: a quota, a full store or a missing worker holds it up.")
@@ -66,10 +66,10 @@ export function showSchedule(fn) {
 	const jobs = el("a", { href: `#jobs?function=${name}` }, `Jobs of ${name}`);
 	const times = schedule
 		? [
-				["Times", el("code", "", schedule), small("UTC")],
+				["Cron schedule", el("code", "", schedule), small("UTC")],
 				["Next run", ...nextRun(fn)],
 			]
-		: [["Times", "None"]];
+		: [["Cron schedule", "None"]];
 	fill($("fn-schedule"), facts([...times, ["Past runs", jobs]]));
 	$("fn-schedule-card").hidden = (!hosting || Boolean(volume)) && !schedule;
 	$("fn-set-schedule").hidden = !hosting;

@@ -18,7 +18,7 @@ async function remove() {
 	const { name, versions, volume } = current();
 	const loss = versions.some(version => version.task) ? await lossOfResults(name) : "";
 	const kept = volume ? `Its volume is kept until you run jsl-client volume ${name} delete.` : "";
-	const text = `All its versions, aliases and variables are lost, and its calls will fail. ${loss || kept}`;
+	const text = `All its versions, aliases and environment variables are lost, and its calls will fail. ${loss || kept}`;
 	const submit = () => request(pathOf(name), { method: "DELETE" });
 	if (await confirmLoss(`Delete ${name}?`, text, "Delete", submit))
 		goTo("#functions", `${name} is deleted. ${kept}`.trim());

@@ -22,7 +22,7 @@ export function upload(file, signal, onProgress) {
 		xhr.onloadend = () => {
 			if (xhr.response?.sha256) return resolve(xhr.response.sha256);
 			const cause = xhr.status
-				? `the gateway answers with status ${xhr.status}`
+				? `the gateway responded with status ${xhr.status}`
 				: "the connection was lost, or the file has changed. Choose it again";
 			reject(Error(`${file.name} was not uploaded: ${xhr.response?.detail ?? cause}.`));
 		};

@@ -23,7 +23,7 @@ function add() {
 		return { env: { [variable]: value.value } };
 	};
 	const content = [field("Name", input), field("Value", value, EFFECT)];
-	return release({ title: "Add a variable", content, verb: "Add", read, send: patchFunction });
+	return release({ title: "Add an environment variable", content, verb: "Add", read, send: patchFunction });
 }
 
 function replace(variable) {
@@ -62,10 +62,10 @@ export function showVariables({ key, key_deleted, env = [] }) {
 			),
 		),
 	);
-	fillRows($("fn-variables"), rows, "No variables.");
+	fillRows($("fn-variables"), rows, "No environment variables.");
 	const obstacle = key_deleted
-		? `The key ${key} is deleted. Change the owner to set a value.`
-		: `Only the key ${key} can set a value.`;
+		? `The API key ${key} is deleted. Change the owner to set a value.`
+		: `Only the API key ${key} can set a value.`;
 	fillText($("fn-variables-hint"), maySet ? HINT : obstacle);
 	$("fn-add-variable").hidden = !maySet;
 }

@@ -23,7 +23,7 @@ function rollBack(version) {
 			small(
 				volume
 					? "Only the code changes. The volume keeps the data that newer versions have written."
-					: "Variables and aliases stay as they are. To roll an alias back, move it.",
+					: "Environment variables and aliases stay as they are. To roll an alias back, move it.",
 			),
 		],
 		verb: "Roll back",

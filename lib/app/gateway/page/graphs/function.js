@@ -16,7 +16,7 @@ const CHARTS = [
 	{
 		title: "Errors",
 		perStep: true,
-		series: [{ name: "Answers with a 5xx", field: "errors", line: "filled alarm" }],
+		series: [{ name: "5xx responses", field: "errors", line: "filled alarm" }],
 	},
 	{
 		title: "Latency",

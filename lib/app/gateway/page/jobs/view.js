@@ -117,8 +117,8 @@ function showKeys(jobs) {
 }
 
 function textIfEmpty() {
-	if (next) return "No jobs here. Choose Older to search on.";
-	return hasFilters() ? "No jobs fit these filters." : "No jobs yet. Start one in the Run view.";
+	if (next) return "No jobs here. Choose Older to continue the search.";
+	return hasFilters() ? "No jobs match these filters." : "No jobs yet. Start one in the Run view.";
 }
 
 function showTurns() {

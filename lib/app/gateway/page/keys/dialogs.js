@@ -43,11 +43,11 @@ export function createKey() {
 		const name = input.value;
 		const exists = (await existingNames()).has(name);
 		if (exists || !(await create({ name, key: name }, quotas.read()))) {
-			throw Error(`The key ${name} exists already. Choose another name.`);
+			throw Error(`The API key ${name} exists already. Choose another name.`);
 		}
 	};
 	const content = [field("Name", input, NAME_RULE), ...quotas.nodes];
-	return showForm({ title: "New key", content, verb: "Create", submit });
+	return showForm({ title: "New API key", content, verb: "Create", submit });
 }
 
 /**
@@ -60,18 +60,18 @@ async function enrol(people, fields, status) {
 	const missing = people.filter(person => !existing.has(person.key));
 	if (!missing.length) {
 		throw Error(
-			"All these keys exist already. For other people with these names, use a prefix.",
+			"All these API keys exist already. For other people with these names, use a prefix.",
 		);
 	}
 	let created = 0;
 	for (const person of missing) {
 		if (!status.isConnected) return;
-		fillText(status, `Creating key ${created + 1} of ${missing.length}…`);
+		fillText(status, `Creating API key ${created + 1} of ${missing.length}…`);
 		if (await create(person, fields)) created++;
 	}
 	const kept = people.length - created;
-	const remark = kept ? ` Left ${count(kept, "existing key")} unchanged.` : "";
-	notice(`Created ${count(created, "key")}.${remark}`);
+	const remark = kept ? ` Left ${count(kept, "existing API key")} unchanged.` : "";
+	notice(`Created ${count(created, "API key")}.${remark}`);
 }
 
 export function createClass() {
@@ -83,7 +83,7 @@ export function createClass() {
 		await enrol(people, quotas.read(), list.status);
 	};
 	const content = [...list.nodes, ...quotas.nodes];
-	return showForm({ title: "Keys for a class", content, verb: "Create", submit });
+	return showForm({ title: "API keys for a class", content, verb: "Create", submit });
 }
 
 /** @param {Key} key */
@@ -92,14 +92,14 @@ export function changeKey(key) {
 	const submit = async () => {
 		await json(`keys/${key.name}`); // A PUT would create a deleted key again.
 		await put(key.name, quotas.read());
-		notice(`The key ${key.name} is changed.`);
+		notice(`The API key ${key.name} is changed.`);
 	};
 	return showForm({ title: `Change ${key.name}`, content: quotas.nodes, verb: "Save", submit });
 }
 
 /** @param {Key} key */
 export function renewKey({ name }) {
-	const text = "The old secret stops working at once. The key keeps its jobs and functions.";
+	const text = "The old secret stops working at once. The API key keeps its jobs and functions.";
 	return confirmLoss(`Replace the secret of ${name}?`, text, "Replace", async () => {
 		const { secret } = await json(`keys/${name}/secret`, { method: "POST" });
 		addSecret({ name, key: name, secret });
@@ -110,11 +110,11 @@ export function renewKey({ name }) {
 export function deleteKey({ name }) {
 	const text =
 		"Its secret stops working, and its unfinished jobs are cancelled. " +
-		"A new key of this name does not get its jobs or functions. " +
+		"A new API key of this name does not get its jobs or functions. " +
 		"You can transfer each function in its settings.";
-	return confirmLoss(`Delete the key ${name}?`, text, "Delete", async () => {
+	return confirmLoss(`Delete the API key ${name}?`, text, "Delete", async () => {
 		await request(`keys/${name}`, { method: "DELETE" });
 		dropSecret(name);
-		notice(`The key ${name} is deleted.`);
+		notice(`The API key ${name} is deleted.`);
 	});
 }

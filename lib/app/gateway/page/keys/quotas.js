@@ -75,7 +75,7 @@ export function quotaControls(key, suggested = key) {
 		...switches.map(control => control.node),
 		domains.node,
 		section("Quotas", key !== undefined, quotaNodes),
-		section("Highest limits of a run", false, limits.nodes),
+		section("Maximum limits of a run", false, limits.nodes),
 	];
 	const read = () => ({
 		...Object.assign({}, ...[...quotas, ...switches].map(control => control.change())),

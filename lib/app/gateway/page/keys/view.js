@@ -74,14 +74,14 @@ function showKeys() {
 	const search = $("keys-search").value.trim().toLowerCase();
 	const found = keys.filter(key => key.name.toLowerCase().includes(search));
 	const textIfEmpty = keys.length
-		? "No key has this in its name."
-		: "No keys yet. Give each person or program a key, with jobs and quotas of its own.";
+		? "No API key has this in its name."
+		: "No API keys yet. Give each person or program an API key, with jobs and quotas of its own.";
 	fillRows($("keys-rows"), found.map(keyRow), textIfEmpty);
 }
 
 async function load() {
 	await signedIn;
-	if (!isAdmin()) throw Error("Only administrators manage keys.");
+	if (!isAdmin()) throw Error("Only administrators manage API keys.");
 	return json("keys");
 }
 

@@ -29,7 +29,7 @@ export function textBlock(text) {
 function details(test, given) {
 	const texts = [
 		["Input", given.stdin],
-		["Must print", given.expected],
+		["Expected output", given.expected],
 		...Object.entries(TEXTS).map(([name, title]) => [title, test[name]]),
 	].filter(([, text]) => text);
 	const blocks = texts.map(([title, text]) => el("div", "", small(title), textBlock(text)));

@@ -71,7 +71,7 @@ function showProgress(job) {
 		"busy",
 		`${job.ended ? "Loading" : job.status}…`,
 		waitsFor(job),
-		job.worker && `on server ${job.worker}`,
+		job.worker && `on worker ${job.worker}`,
 	);
 }
 
@@ -93,7 +93,7 @@ function showVerdict(job) {
 		timing.cpu_ms && `CPU ${duration(timing.cpu_ms)}`,
 		timing.compile_ms && `compiled in ${duration(timing.compile_ms)}`,
 		job.memory_bytes && `JVM ${megabytes(job.memory_bytes)}`,
-		job.truncated && "the stored output is cut",
+		job.truncated && "the stored output is truncated",
 	);
 }
 

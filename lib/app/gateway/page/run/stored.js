@@ -30,7 +30,7 @@ export async function loadRequest(id, signal) {
 	if (!JOB_ID.test(id)) throw Error("The link is broken: an ID has 32 hexadecimal digits.");
 	return load(`jobs/${id}/request`, signal, reportWait).catch(error => {
 		if (error.status !== 404) throw error;
-		throw Error("There is no such job. It may have expired, or belong to another key.");
+		throw Error("There is no such job. It may have expired, or belong to another API key.");
 	});
 }
 

@@ -16,7 +16,7 @@ import { uploadLargeData } from "./upload.js";
 const WITH_CONTROL = /^(cases|compare|tolerance|ignore_case|checker|junit|limits)$/;
 const REFUSAL_CHARS = 10_000;
 const OF_OTHER_KEY =
-	"The form has unsaved changes of another key. Enter that key, or reload the page to discard them.";
+	"The form has unsaved changes of another API key. Enter that API key, or reload the page to discard them.";
 
 /** @type {About} */
 let about;
@@ -188,7 +188,7 @@ $("tasks-form").onsubmit = async event => {
 	await save(signal).catch(error => {
 		// Nothing is repeated by itself.
 		const text =
-			error.status === 0 ? "The gateway does not answer. Save again." : error.message;
+			error.status === 0 ? "The gateway does not respond. Save again." : error.message;
 		if (!signal.aborted) showRefusal(text);
 	});
 	showProgress("");

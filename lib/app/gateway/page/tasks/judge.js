@@ -9,7 +9,7 @@ const JUDGES = {
 		hint: "For several right answers: your program judges each output.",
 		title: "Checker",
 		textIfEmpty:
-			"No files yet. A checker gets the paths of the input and the answer as arguments, " +
+			"No files yet. A checker gets the paths of the input and the expected output as arguments, " +
 			"and the output on stdin. It exits with 42 to accept, and with 43 to reject.",
 	},
 	junit: {

@@ -50,7 +50,7 @@ function resultRow(result) {
 	const href = `#jobs?function=${name}&key=${key}`;
 	const tries = count(attempts, "attempt");
 	const onclick = action(() => showSource(name, key, job));
-	const notes = [result.key_deleted && "key deleted", visible(result.label ?? "")].filter(
+	const notes = [result.key_deleted && "API key deleted", visible(result.label ?? "")].filter(
 		Boolean,
 	);
 	return row(

@@ -37,7 +37,7 @@ function askForSheet(names) {
 		"p",
 		"",
 		"The sheet has the number of passed cases for each selected task. " +
-			"To include all students, add the class list from which you created their keys.",
+			"To include all students, add the class list from which you created their API keys.",
 	);
 	list.preview();
 	showForm({

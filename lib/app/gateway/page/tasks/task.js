@@ -13,7 +13,7 @@ import { showRegrade, startRegrade } from "./regrade.js";
 import { fetchResults, fetchTasks, lossOfResults } from "./requests.js";
 import { showResults } from "./results.js";
 
-const HINT_OPEN = "Each student needs a key of their own, which an administrator creates.";
+const HINT_OPEN = "Each student needs an API key of their own, which an administrator creates.";
 const HINT_CLOSED = "Students cannot submit until you choose Reopen.";
 const HINT_LATE =
 	"The deadline has passed. To accept submissions again, choose Change and move it.";
@@ -42,7 +42,7 @@ function testsOf({ request, samples }) {
 	const shown = count(samples.length, "sample");
 	if (!request) return samples.length ? [shown] : [];
 	if (request.junit) return ["JUnit tests"];
-	if (!request.cases) return ["a driver"];
+	if (!request.cases) return ["a test harness"];
 	return [count(request.cases.length, "case"), shown, request.checker?.length && "a checker"];
 }
 
