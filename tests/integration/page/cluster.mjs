@@ -95,7 +95,7 @@ await test("a key is told why no program runs", async () => {
 	const json = { ...about, key: { name: "k" }, leader: 1, queue: { waiting: 0, running: 0, slots: 0 } };
 	await page.route("**/about", route => route.fulfill({ json }));
 	await sees(page, "#trouble", /No worker can run programs.*Worker 1 cannot start JVMs/s);
-	await sees(page, "#cluster-nodes", `unfit ${HOSTILE}`);
+	await sees(page, "#cluster-nodes", `unhealthy ${HOSTILE}`);
 	await audit(page);
 	await page.route("**/about", () => {});
 	await sees(page, "#state .busy", "Waiting");

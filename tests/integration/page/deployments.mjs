@@ -91,6 +91,8 @@ await test("jars become a program, a handler, a handler of Lambda and a server",
 	const page = await open(`${OPEN_URL}/#functions`, { expected: /status of 422/ });
 	const deployed = async (version, expected) => {
 		await sees(page, "#fn-marks", `version ${version}`);
+		await sees(page, "#fn-tabs [aria-current]", version === 1 ? "Call" : "Overview");
+		await link(page, "Call").click();
 		await press(page, "Send");
 		await sees(page, "#fn-answer", expected);
 	};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The steps that the tests of the Functions view share.
-import { LOCKED_URL, enterKey, open, sees, setSource, tabTo } from "./driver.mjs";
+import { LOCKED_URL, WIDTHS, audit, enterKey, open, sees, setSource, tabTo } from "./driver.mjs";
 import { handler } from "./function_sources.mjs";
 
 export const button = (scope, name) => scope.getByRole("button", { name, exact: true });
@@ -57,4 +57,11 @@ export async function chooseJar(page, jar, kind) {
 	await page.getByRole("button", { name: "Deploy a jar…" }).click();
 	await control(page, "Jar or zip").setInputFiles(jar);
 	await control(page, "Kind").selectOption(kind);
+}
+
+export async function auditWidths(page) {
+	for (const width of WIDTHS) {
+		await page.setViewportSize({ ...page.viewportSize(), width });
+		await audit(page);
+	}
 }

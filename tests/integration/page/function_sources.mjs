@@ -32,8 +32,28 @@ public class Shop implements HttpHandler {
 export const SERVER = `public class Site { public static void main(String[] a) throws Exception {
     var address = new java.net.InetSocketAddress(Integer.parseInt(System.getenv("PORT")));
     var server = com.sun.net.httpserver.HttpServer.create(address, 0);
-    server.createContext("/", x -> { x.sendResponseHeaders(202, -1); x.close(); });
+    server.createContext("/", x -> {
+        System.out.println(x.getRequestMethod() + " " + x.getRequestURI().getPath());
+        x.getResponseHeaders().set("Content-Type", "text/plain");
+        x.sendResponseHeaders(202, 0);
+        try (var out = x.getResponseBody()) { out.write("Welcome".getBytes()); }
+    });
     server.start(); } }`;
+
+/** A handler that holds 32 MB of its heap, and spends nearly all its time in grind(). */
+export const MILL = `import com.sun.net.httpserver.*;
+public class Mill implements HttpHandler {
+    final byte[] grain = new byte[32 << 20];
+    static long grind(long n) {
+        for (long i = 0; i < 100_000_000; i++) n = n * 31 + (n >>> 7) + i;
+        return n;
+    }
+    public void handle(HttpExchange x) throws java.io.IOException {
+        byte[] body = Long.toString(grind(System.nanoTime())).getBytes();
+        x.sendResponseHeaders(200, body.length);
+        try (var out = x.getResponseBody()) { out.write(body); }
+    }
+}`;
 
 /** Compiles the classes, and returns a function that packs some of them as a jar. */
 export function build(sources) {

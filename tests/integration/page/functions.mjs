@@ -45,7 +45,7 @@ async function tryCall(page) {
 	await sees(page, "#fn-log", "PUT /cart?item=3");
 	await audit(page);
 	await use(page, link(page, "Metrics"));
-	await sees(page, "#fn-counts .card", /^Calls1$/);
+	await sees(page, "#fn-counts .card", /^Calls1through this gateway$/);
 	await sees(page, "#fn-graphs svg");
 	await audit(page);
 }

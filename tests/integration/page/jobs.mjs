@@ -28,7 +28,7 @@ await test("jobs are paged, filtered, cancelled and run again", async () => {
 	await sees(page, "#job-rows tr:only-child", label);
 	await choose(page, "Waiting");
 	await choose(page, "Cancel");
-	await sees(page, "#job-rows", "No jobs fit");
+	await sees(page, "#job-rows", "No jobs match");
 	await choose(page, "Failed");
 	await page.reload();
 	await sees(page, "#jobs-status [aria-pressed=true]", "Failed");

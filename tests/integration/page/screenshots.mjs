@@ -4,6 +4,7 @@ import {
 	LOCKED_URL, OPEN_URL, VIEWS, WIDTHS, addTests, api, browser, open, press, program, run, sees, setSource,
 	source, visit,
 } from "./driver.mjs";
+import { SERVER } from "./function_sources.mjs";
 
 const [folder, picture] = process.argv.slice(2);
 
@@ -36,6 +37,7 @@ async function shootAt(page, address, selector, text) {
 async function storeFunctions() {
 	for (const greeting of ["hello", "hello, world"]) await api("PUT", "functions/hello", { source: handler(greeting) });
 	await api("PUT", "functions/hello/aliases/prod", { version: 1 });
+	await api("PUT", "functions/wiki", { source: SERVER, server: true, access: "public", volume: "/data" });
 	await api("PUT", "functions/tax", { source: program(""), schedule: "30 4 * * *" });
 	await api("POST", "jobs", { function: "tax" });
 	await api("POST", "jobs", { label: "exam-7", source: program("int n = 1 / a.length;") });
@@ -78,6 +80,15 @@ async function shootDetails(page) {
 	await shootAt(page, "functions/hello/settings", "#fn-page", "Environment variables");
 }
 
+async function shootApplication(page) {
+	await page.goto(`${OPEN_URL}/#functions/wiki/instances`);
+	await (await fetch(`${OPEN_URL}/fn/wiki/`)).text();
+	await page.getByRole("button", { name: "Profile of instance" }).click();
+	while (await page.getByText("Recording for").isVisible()) await (await fetch(`${OPEN_URL}/fn/wiki/`)).text();
+	await shoot(page, "profile");
+	await shootAt(page, "functions/wiki", "#fn-tail", "GET /");
+}
+
 async function shootDialogs(page) {
 	await visit(page, "run");
 	await page.click("#deploy");
@@ -110,6 +121,7 @@ for (const width of WIDTHS) {
 	}
 	await shootRuns(page);
 	await shootDetails(page);
+	await shootApplication(page);
 	await shootDialogs(page);
 	await page.goto(LOCKED_URL);
 	await sees(page, "#ask");

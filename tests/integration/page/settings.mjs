@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { LOCKED_URL, OPEN_URL, TOKEN, api, audit, browser, open, press, program, sees, test } from "./driver.mjs";
-import { accept, chooseJar, control, link, openAs, refusal, submit } from "./function_page.mjs";
+import { accept, chooseJar, control, deployFromEditor, link, openAs, refusal, submit } from "./function_page.mjs";
 import { SERVER, build, handler } from "./function_sources.mjs";
 
 await test("an application shows its settings and warnings, and keeps them", async () => {
@@ -99,12 +99,62 @@ await test("resources, access, variables, aliases and the schedule change", asyn
 	assert.match(await (await fetch(`${LOCKED_URL}/fn/tuned/`)).text(), /Oslo$/);
 });
 
+await test("a time zone, the access log and a password survive other changes and a deployment", async () => {
+	await api("PUT", "functions/guarded", { source: handler("one"), access: "public" });
+	await api("PUT", "functions/guarded/password", { password: "open sesame" });
+	const page = await openAs(TOKEN, "#functions/guarded/settings", { expected: /status of 40[01]/ });
+	await press(page, "Set the schedule…");
+	await control(page, "Cron schedule").fill("@monthly");
+	await control(page, "Time zone").fill("Mars/Olympus");
+	await submit(page);
+	await refusal(page, "Mars/Olympus");
+	await control(page, "Time zone").fill("Asia/Tokyo");
+	await accept(page);
+	await press(page, "Change the access…");
+	await control(page, "Access log").check();
+	await accept(page);
+	await sees(page, "#fn-access", /Everybody with the password.*Access logOn/);
+	for (const name of ["Set the schedule…", "Change the access…"]) {
+		await press(page, name);
+		await accept(page);
+	}
+	await link(page, "Open in the editor").click();
+	await sees(page, "#view-run", "Function guarded");
+	await deployFromEditor(page, "two");
+	await submit(page);
+	await press(page, "Deploy version 2");
+	await sees(page, "#fn-marks", "version 2password");
+	await link(page, "Settings").click();
+	await sees(page, "#fn-tab-settings", /@monthlyAsia\/Tokyo.*PasswordSet.*Access logOn/s);
+	await audit(page);
+	await press(page, "Set the schedule…");
+	await control(page, "Time zone").fill("");
+	await accept(page);
+	await sees(page, "#fn-schedule", "@monthlyUTC");
+});
+
+await test("a server keeps its background work when it gets a jar", async () => {
+	await api("PUT", "functions/hybrid", { source: SERVER, server: true });
+	const page = await open(`${OPEN_URL}/#functions/hybrid/settings`);
+	await press(page, "Change the resources…");
+	await control(page, "Background work").selectOption("true");
+	await accept(page);
+	await chooseJar(page, build({ Site: SERVER })("site.jar", "--main-class", "Site", "Site.class"), "server");
+	await submit(page);
+	await press(page, "Deploy version 3");
+	await sees(page, "#fn-marks", "background serverversion 3");
+	await link(page, "Open the application").waitFor();
+	await api("DELETE", "functions/hybrid");
+});
+
 await test("a volume is added, resized, restored and exported, and outlives its function", async () => {
 	await api("PUT", "functions/diary", { source: handler("diary") });
 	const page = await openAs(TOKEN, "#functions/diary/settings", { expected: /status of 40[14]/ });
 	await press(page, "Add a volume…");
 	await accept(page);
-	await sees(page, "#fn-places", "of 1024 MB");
+	await link(page, "Overview").click();
+	await sees(page, "#fn-figures", "of 1024 MB");
+	await link(page, "Settings").click();
 	await press(page, "Resize…");
 	await control(page, "Size").fill("8");
 	await accept(page);

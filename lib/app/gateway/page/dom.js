@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Builds elements. Strings always become text, never markup.
 
-const COLUMNS_MAX = 9;
+const COLUMNS_MAX = 11;
 const NEAR_END_PX = 30;
 
 export const $ = /** @type {ById} */ (id => document.getElementById(id));

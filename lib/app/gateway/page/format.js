@@ -38,6 +38,8 @@ export function size(bytes) {
 
 export const count = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
 
+export const percent = (part, whole) => `${Number(((100 * part) / whole).toFixed(1))}%`;
+
 export function date(text) {
 	return new Date(text).toLocaleString([], { dateStyle: "short", timeStyle: "medium" });
 }

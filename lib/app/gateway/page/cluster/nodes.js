@@ -41,7 +41,7 @@ function onlyLeads(node, { leader, queue, nodes }) {
 function stateCell({ id, role, unfit }, about) {
 	const mark = (tone, text) => el("span", `mark ${tone}`, text);
 	if (!role) return about.voters.includes(id) ? mark("bad", "down") : mark("busy", "gone");
-	if (unfit) return [mark("bad", "unfit"), " ", small(visible(unfit))];
+	if (unfit) return [mark("bad", "unhealthy"), " ", small(visible(unfit))];
 	const codes = problemsOf(about)
 		.filter(problem => problem.node === id)
 		.map(problem => problem.code.replace("voter_", "").replaceAll("_", " "));

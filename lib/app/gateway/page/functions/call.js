@@ -5,6 +5,7 @@ import { visible } from "../format.js";
 import { copy } from "../transfer.js";
 import { describeAnswer, describeNoAnswer } from "./answer.js";
 import { current } from "./current.js";
+import { takesCalls } from "./kinds.js";
 import { METHODS, curlCommand, parseCall, requestOf, takesBody } from "./message.js";
 import { receive } from "./receive.js";
 
@@ -96,7 +97,7 @@ async function send() {
 /** A version or alias that is gone stays chosen, so that no other one gets the call. */
 function showVersions(chosen) {
 	const { aliases, versions, volume } = current();
-	const callable = volume ? versions.slice(0, 1) : versions;
+	const callable = (volume ? versions.slice(0, 1) : versions).filter(takesCalls);
 	const options = [
 		new Option("Newest", ""),
 		...Object.entries(aliases).map(([alias, to]) => new Option(`@${alias} (${to})`, alias)),
@@ -117,6 +118,7 @@ function showRequest() {
 export const callTab = {
 	id: "call",
 	label: "Call",
+	applies: takesCalls,
 	show() {
 		showVersions($("fn-version").value);
 		showRequest();

@@ -1,9 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Small elements and texts that several parts of this view use.
-import { el } from "../dom.js";
+import { el, small } from "../dom.js";
+
+const WARNING_SHARE = 0.8;
 
 /** @type {Record<Access, string>} */
-export const CALLERS = { owner: "Only its owner", keys: "Every API key", public: "Everybody" };
+const CALLERS = { owner: "Only its owner", keys: "Every API key", public: "Everybody" };
+
+/** @param {ListedFunction} fn */
+export function callersOf({ access, has_password }) {
+	if (!has_password) return CALLERS[access];
+	// A password locks out other API keys, whatever the access is.
+	return access === "public" ? "Everybody with the password" : CALLERS.owner;
+}
 
 /** @type {Record<string, string>} */
 export const EVENTS = {
@@ -43,6 +52,22 @@ export const rowButton = (verb, subject, onclick) =>
 
 /** The last cell of a row. It leaves out a control that is false. */
 export const actions = (...controls) => el("td", "fn-actions", ...controls.filter(Boolean));
+
+/** A bar that changes its colour when it is nearly full. */
+export const usageMeter = (ariaLabel, value, max) =>
+	el("meter", { max, high: max * WARNING_SHARE, value, ariaLabel });
+
+/**
+ * A card with one value, for a dl of the class "facts".
+ * @param {string} name
+ * @param {number | string} value
+ * @param {string} [remark]
+ * @param {{ tone?: string, meter?: Node }} [options]
+ */
+export function figure(name, value, remark = "", { tone = "", meter } = {}) {
+	const parts = [el("b", tone, value.toLocaleString()), small(remark), meter];
+	return el("div", "card", el("dt", "", name), el("dd", "", ...parts));
+}
 
 /** The children of a dl. Each row is a name, and then the parts of its value. */
 export const facts = rows =>

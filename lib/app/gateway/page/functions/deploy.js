@@ -11,7 +11,8 @@ import { goTo, listFunctions, pageOf, patchFunction, pathOf, putFunction } from 
 
 const NAME = /^[A-Za-z0-9][\w.-]{0,63}$/;
 const NAME_RULE = "1 to 64 letters, digits, dots, hyphens or underscores";
-const PRIVATE = "Private. Other API keys get no traces, files or tests. Handlers are always private.";
+const PRIVATE =
+	"Private. Other API keys get no traces, files or tests. Handlers are always private.";
 const CODE = ["source", "sources", "archive"];
 const EMPTY_EDITOR = { args: null, stdin: null, cases: null, jdk: null };
 
@@ -67,7 +68,7 @@ function nameControls(name, isFixed) {
 	const learn = list => {
 		taken = list.map(fn => fn.name);
 		const origin = list.find(fn => fn.name === name);
-		if (origin?.access === "owner") access.value = "owner";
+		if (origin?.access === "owner" || origin?.has_password) access.value = "owner";
 		if (origin?.private) Object.assign(isPrivate, { checked: true, disabled: true });
 		showAccess();
 	};

@@ -5,6 +5,7 @@ import { $, el, fillRows, row, small } from "../dom.js";
 import { mayUseDomains } from "../session.js";
 import { actions, aliasMarks, rowButton, select, textInput } from "./controls.js";
 import { change, current } from "./current.js";
+import { takesCalls } from "./kinds.js";
 import { putFunction } from "./routes.js";
 
 const NEWEST = "The newest version";
@@ -39,7 +40,8 @@ function remove(domain, host) {
 }
 
 /** @param {OpenFunction} fn */
-export function showDomains({ domains = [] }) {
+export function showDomains(fn) {
+	const { domains = [] } = fn;
 	const rows = domains.map(domain => {
 		const [host, alias] = domain.split("=");
 		return row(
@@ -50,6 +52,7 @@ export function showDomains({ domains = [] }) {
 	});
 	const advice = mayUseDomains() ? "" : " An administrator can allow domains for your API key.";
 	fillRows($("fn-domains"), rows, `No custom domains.${advice}`);
+	$("fn-domains-card").hidden = !takesCalls(fn) && !domains.length;
 	$("fn-add-domain").hidden = !mayUseDomains();
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The controls that say how code starts: as a program, a handler or a server.
+// The controls that say how code starts: as a program, a handler, a server or a service.
 import { field } from "../dialog.js";
 import { mayHost } from "../session.js";
 import { EVENTS, select, textInput } from "./controls.js";
@@ -10,11 +10,14 @@ const KINDS = {
 	handler: "Handler: an HttpHandler that stays warm",
 	lambda: "Handler for AWS Lambda",
 	server: "Server that listens on $PORT",
+	background: "Background service: a main() that keeps running",
 };
+const NEED_HOSTING = ["server", "background"];
 
 /** @param {FunctionRequest} request */
-function kindOf({ server, handler, event, main }) {
+function kindOf({ server, background, handler, event, main }) {
 	if (server && mayHost()) return "server";
+	if (background && mayHost()) return "background";
 	if (event || handler?.includes("::")) return "lambda";
 	if (handler) return "handler";
 	return main ? "program" : "";
@@ -26,7 +29,9 @@ function kindOf({ server, handler, event, main }) {
  * @param {FunctionRequest} request has the first values
  */
 export function entryControls(request) {
-	const kinds = Object.entries(KINDS).filter(([kind]) => kind !== "server" || mayHost());
+	const kinds = Object.entries(KINDS).filter(
+		([kind]) => !NEED_HOSTING.includes(kind) || mayHost(),
+	);
 	const kind = select(kinds, kindOf(request));
 	const main = textInput({ value: request.main ?? "", placeholder: "app.Main" });
 	const handler = textInput({ value: request.handler ?? "", placeholder: "app.Handler" });
@@ -40,7 +45,7 @@ export function entryControls(request) {
 	const eventField = field("Event", event, "What the handler gets from a call of its URL.");
 
 	const showFields = () => {
-		mainField.hidden = !["program", "server"].includes(kind.value);
+		mainField.hidden = !["program", "server", "background"].includes(kind.value);
 		handlerField.hidden = !["handler", "lambda"].includes(kind.value);
 		eventField.hidden = kind.value !== "lambda";
 	};
@@ -53,6 +58,9 @@ export function entryControls(request) {
 			handler: (!handlerField.hidden && handler.value.trim()) || unset,
 			event: eventField.hidden ? unset : event.value,
 			server: kind.value === "server" || unset,
+			// For a server, this is a setting that a deployment keeps.
+			background:
+				kind.value === "server" ? request.background : kind.value === "background" || unset,
 		};
 	};
 	return { controls: [field("Kind", kind), mainField, handlerField, eventField], fields };

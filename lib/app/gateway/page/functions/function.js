@@ -8,16 +8,18 @@ import { facts } from "./controls.js";
 import { current, follow } from "./current.js";
 import { instancesTab } from "./instances.js";
 import { deployJar } from "./jar.js";
+import { kindName, takesCalls } from "./kinds.js";
 import { logTab } from "./log.js";
 import { metricsTab } from "./metrics.js";
+import { overviewTab } from "./overview.js";
 import { problemItems } from "./problems.js";
 import { warningsOf } from "./rollout.js";
-import { mayUse, pageOf, urlOf } from "./routes.js";
+import { hostUrl, mayUse, pageOf, urlOf } from "./routes.js";
 import { settingsTab } from "./settings.js";
 import { versionsTab } from "./versions.js";
-import { volumeUsage } from "./volume.js";
 
-const TABS = [callTab, logTab, instancesTab, metricsTab, versionsTab, settingsTab];
+// A function opens on the first tab that applies to it.
+const TABS = [overviewTab, callTab, logTab, instancesTab, metricsTab, versionsTab, settingsTab];
 
 let name = "";
 let isLoaded = false;
@@ -28,8 +30,7 @@ let opened = null;
 /** @param {OpenFunction} fn */
 function tabsOf(fn) {
 	if (!owns(fn)) return [callTab];
-	const hasInstances = fn.versions.some(version => version.kind !== "program");
-	return TABS.filter(tab => hasInstances || tab !== instancesTab);
+	return TABS.filter(({ applies }) => applies?.(fn) ?? true);
 }
 
 function place(label, url) {
@@ -40,9 +41,9 @@ function place(label, url) {
 
 /** @param {OpenFunction} fn */
 function showHeading(fn) {
-	const marks = [fn.kind, `version ${fn.version}`];
+	const marks = [kindName(fn), `version ${fn.version}`];
 	if (fn.application) marks.push("application");
-	if (fn.access === "public") marks.push("public");
+	if (fn.access === "public") marks.push(fn.has_password ? "password" : "public");
 	fill(
 		$("fn-marks"),
 		marks.map(text => el("span", "mark", text)),
@@ -50,17 +51,15 @@ function showHeading(fn) {
 	$("fn-actions").hidden = !owns(fn);
 	$("fn-edit").hidden = Boolean(fn.archive);
 	$("fn-edit").href = `#edit/${fn.name}`;
-	const port = location.port && `:${location.port}`;
 	const places = [place("URL", urlOf(fn.name))];
-	if (fn.host) places.push(place("Host name", `${location.protocol}//${fn.host}${port}/`));
-	if (fn.volume_status) places.push(["Volume", ...volumeUsage(fn.volume_status)]);
-	fill($("fn-places"), facts(places));
+	if (fn.host) places.push(place("Host name", hostUrl(fn.host)));
+	fill($("fn-places"), facts(takesCalls(fn) ? places : []));
 }
 
 /** @param {OpenFunction} fn */
 function showTab(fn) {
 	const tabs = tabsOf(fn);
-	const tab = tabs.find(({ id }) => id === wanted.id) ?? callTab;
+	const tab = tabs.find(({ id }) => id === wanted.id) ?? tabs[0];
 	const links = tabs.map(({ id, label }) =>
 		el("a", { href: `${pageOf(fn)}/${id}`, ariaCurrent: id === tab.id ? "true" : null }, label),
 	);
@@ -94,6 +93,8 @@ function showOnly(text, tone) {
 function show(fn) {
 	if (!mayUse(fn)) return showOnly(`Only its owner may use ${name}.`);
 	if (fn.task) return location.replace(pageOf(fn));
+	if (!owns(fn) && !takesCalls(fn))
+		return showOnly(`${name} is a background service, so it takes no calls.`, "");
 	isLoaded = true;
 	showProblem(warningsOf(fn).join(" "), "busy");
 	fill($("fn-problems"), problemItems(fn));

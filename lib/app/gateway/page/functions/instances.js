@@ -4,8 +4,10 @@ import { json } from "../api.js";
 import { $, el, fill, fillRows, fillText, row, small, wide } from "../dom.js";
 import { age, count, date, duration, megabytes, visible } from "../format.js";
 import { download } from "../transfer.js";
-import { actions } from "./controls.js";
+import { actions, usageMeter } from "./controls.js";
 import { current } from "./current.js";
+import { hasInstances } from "./kinds.js";
+import { closeProfile, profile } from "./profile.js";
 import { pathOf } from "./routes.js";
 import { watch } from "./watch.js";
 
@@ -14,11 +16,11 @@ const TONES = {
 	busy: "good",
 	starting: "busy",
 	candidate: "busy",
+	command: "busy",
 	hibernating: "busy",
 	waking: "busy",
 	unhealthy: "bad",
 };
-const NO_INSTANCES = "No instance is running. The next call starts one.";
 
 let newestDump = 0; // The response to an earlier request is dropped.
 
@@ -60,13 +62,35 @@ function hibernationOf({ asleep_ms, image_bytes, wakes, last_wake_ms = 0 }) {
 	return facts.length ? el("div", "", small(facts.join(" · "))) : "";
 }
 
+/**
+ * The combined heap of the instances that have reported theirs, or undefined if none has.
+ * @param {FunctionInstance[]} instances
+ */
+export function heapOf(instances) {
+	const used = instances.reduce((sum, { heap_used_bytes = 0 }) => sum + heap_used_bytes, 0);
+	const max = instances.reduce((sum, { heap_max_bytes = 0 }) => sum + heap_max_bytes, 0);
+	if (!max) return undefined;
+	const text = `${megabytes(used)} of ${megabytes(max)}`;
+	return { text, meter: usageMeter("Heap use", used, max) };
+}
+
 /** @param {FunctionInstance} instance */
 function instanceRow(instance) {
 	const { id, worker, version, state, outdated, age_ms, memory_mb, calls } = instance;
 	const summary = `${age(age_ms)} · ${memory_mb} MB · ${count(calls, "call")}`;
-	const onclick = () => dumpThreads(id);
+	const heap = heapOf([instance]);
+	const button = (label, inspect) =>
+		el(
+			"button",
+			{ ariaLabel: `${label} of instance ${id}`, onclick: () => inspect(id) },
+			label,
+		);
 	return row(
-		[el("b", "", id), el("small", "narrow", summary)],
+		[
+			el("b", "", id),
+			el("small", "narrow", summary),
+			heap && el("small", "narrow", `heap: ${heap.text}`),
+		],
 		wide(`${worker}`),
 		`${version ?? "new"}`,
 		[
@@ -76,23 +100,27 @@ function instanceRow(instance) {
 		],
 		wide(age(age_ms)),
 		wide(`${memory_mb} MB`),
+		el("td", "wide", heap?.text ?? "–", heap?.meter),
 		wide(`${instance.running}`),
 		wide(`${instance.streams}`),
 		wide(calls.toLocaleString()),
-		actions(el("button", { ariaLabel: `Threads of instance ${id}`, onclick }, "Threads")),
+		actions(button("Threads", dumpThreads), button("Profile", profile)),
 	);
 }
 
-/** @param {{ instances: FunctionInstance[], unreachable: number }} response */
+/** @param {InstanceList} response */
 function show({ instances, unreachable }) {
 	const body = $("fn-instances");
 	const rows = instances.map(instanceRow);
+	const advice = current().background
+		? "See the log for the cause."
+		: "The next call starts one.";
 	const problem = `No response from ${count(unreachable, "worker")}, so instances may be missing.`;
 	fillText($("fn-instances-problem"), unreachable ? problem : "");
 	// The numbers change every second, and a button that is replaced during a click loses it.
 	if (rows.length && rows.length === body.children.length)
 		rows.forEach((next, i) => fill(body.children[i], [...next.children]));
-	else fillRows(body, rows, NO_INSTANCES);
+	else fillRows(body, rows, `No instance is running. ${advice}`);
 }
 
 function showOnly(text) {
@@ -100,18 +128,21 @@ function showOnly(text) {
 	fillRows($("fn-instances"), [], text);
 }
 
-const load = () => json(`${pathOf(current().name)}/instances`);
-const refresh = watch($("fn-tab-instances"), load, show, error => showOnly(error.message));
+/** @returns {Promise<InstanceList>} */
+export const loadInstances = () => json(`${pathOf(current().name)}/instances`);
+const refresh = watch($("fn-tab-instances"), loadInstances, show, error => showOnly(error.message));
 
 /** @type {Tab} */
 export const instancesTab = {
 	id: "instances",
 	label: "Instances",
+	applies: fn => fn.versions.some(hasInstances),
 	open() {
 		showOnly("Loading…");
 		refresh();
 	},
 	reset() {
+		closeProfile();
 		newestDump++;
 		showOnly("");
 		$("fn-dump-text").textContent = "";

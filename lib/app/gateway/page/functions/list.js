@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The list of the functions that the user may use.
-import { $, action, el, fillRows, row, wide } from "../dom.js";
+import { $, action, el, fillRows, row, small, wide } from "../dom.js";
 import { date } from "../format.js";
 import { owns } from "../session.js";
-import { CALLERS, aliasMarks } from "./controls.js";
+import { aliasMarks, callersOf } from "./controls.js";
 import { deployJar } from "./jar.js";
+import { kindName, takesCalls } from "./kinds.js";
 import { ownerName } from "./owner.js";
 import { problemMarks } from "./problems.js";
 import { listFunctions, mayUse, pageOf } from "./routes.js";
@@ -18,10 +19,14 @@ function functionRow(fn) {
 	const aliases = Object.entries(fn.aliases).map(([alias, version]) => `${alias} → ${version}`);
 	return row(
 		[el("a", { href: pageOf(fn) }, fn.name), ...problemMarks(fn)],
-		fn.task ? "task" : fn.kind,
+		fn.task ? "task" : kindName(fn),
 		[`${fn.version}`, ...aliasMarks(aliases)],
-		wide(CALLERS[fn.access]),
-		wide(owns(fn) && fn.schedule ? el("code", "", fn.schedule) : ""),
+		wide(takesCalls(fn) ? callersOf(fn) : ""),
+		wide(
+			owns(fn) && fn.schedule
+				? el("span", "", el("code", "", fn.schedule), " ", small(fn.time_zone))
+				: "",
+		),
 		wide(ownerName(fn) ?? "administrators"),
 		wide(date(fn.created)),
 	);

@@ -35,7 +35,7 @@ const filter = () => $("fn-log-filter").value.trim().toLowerCase();
  * @param {FunctionLogLine} line
  * @returns {LogEntry}
  */
-function entryOf({ time, version, worker, instance, request_id, kind, text }) {
+export function entryOf({ time, version, worker, instance, request_id, kind, text }) {
 	const source = instance === 0 ? "job or request" : `instance ${instance}, request`;
 	const origin = `worker ${worker}, ${source} ${request_id ?? "unknown"}`;
 	const node = el(

@@ -6,6 +6,7 @@ import { REQUEST_FIELDS } from "../fields.js";
 import { onAbout } from "../session.js";
 import { EVENTS, facts, select, textInput } from "./controls.js";
 import { current, release } from "./current.js";
+import { hasInstances, takesCalls } from "./kinds.js";
 import { patchFunction } from "./routes.js";
 
 const SECOND = { unit: "s", scale: 1000 };
@@ -20,10 +21,21 @@ const isApplication = fn => Boolean(fn.application);
 /** @param {OpenFunction} fn */
 const mayBeApplication = fn => fn.hosting && Boolean(offered.applications) && !fn.request?.cases;
 
+const NEED_CALLS = [
+	"wall_ms",
+	"concurrency",
+	"idle_ms",
+	"repeat",
+	"stream",
+	"max_body_mb",
+	"stream_idle_ms",
+];
+const NOT_IN_BACKGROUND = ["cpu_ms", "retries", "hibernate"];
+
 /** @type {Record<string, Partial<Resource>>} What the table of fields does not say. */
 const DETAILS = {
 	retries: { applies: fn => !fn.request?.cases && !fn.volume },
-	max_instances: { applies: fn => fn.kind !== "program" && !fn.volume },
+	max_instances: { applies: fn => hasInstances(fn) && !fn.volume },
 	repeat: { choices: { false: "Only GET and HEAD", true: "Every method" } },
 	event: { choices: EVENTS, applies: fn => fn.kind === "handler" },
 	network: { example: "db.example:5432" },
@@ -34,6 +46,7 @@ const DETAILS = {
 	loopback_clients: { applies: fn => fn.kind === "server" },
 	plain_env: { example: "DB_USER" },
 	max_streams: { applies: fn => fn.kind === "server" },
+	background: { applies: fn => fn.kind === "server" },
 	max_body_mb: { label: "Raised request limit", unit: "MB" },
 	main_jar: { applies: fn => Boolean(fn.request?.main_jar) },
 	class_path: { type: "lines", applies: fn => fn.request?.class_path?.length > 0 },
@@ -59,7 +72,7 @@ function resourceOf(field) {
 		label: title,
 		usual: field.default,
 		choices: choicesOf(field),
-		applies: fn => (scope !== "instance" || fn.kind !== "program") && (!hosting || fn.hosting),
+		applies: fn => (scope !== "instance" || hasInstances(fn)) && (!hosting || fn.hosting),
 		...(name.endsWith("_ms") ? SECOND : {}),
 		...DETAILS[name],
 	};
@@ -82,6 +95,7 @@ const RESOURCES = [
 	{ name: "cpu_ms", label: "CPU time per call", ...SECOND, isLimit: true },
 	...TITLED.filter(isScaling).map(resourceOf),
 	...TITLED.filter(field => !isScaling(field)).map(resourceOf),
+	resourceOf({ name: "background", title: "Background work", type: "boolean", scope: "version" }),
 ];
 
 /**
@@ -94,7 +108,15 @@ const defaultsOf = fn => ({
 });
 
 /** @param {OpenFunction} fn */
-const resourcesOf = fn => RESOURCES.filter(({ applies }) => applies?.(fn) ?? true);
+function resourcesOf(fn) {
+	const unused = [
+		...(takesCalls(fn) ? [] : NEED_CALLS),
+		...(fn.background ? NOT_IN_BACKGROUND : []),
+	];
+	return RESOURCES.filter(
+		({ name, applies }) => !unused.includes(name) && (applies?.(fn) ?? true),
+	);
+}
 
 /**
  * The value as its control has it.

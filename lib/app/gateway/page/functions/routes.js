@@ -12,6 +12,10 @@ export const volumePath = name => `volumes/${encodeURIComponent(name)}`;
 /** @param {string} target NAME or NAME@VERSION */
 export const urlOf = target => new URL(`fn/${target}/`, location.href).href;
 
+/** @param {string} host is assumed to have the scheme and the port of the console */
+export const hostUrl = host =>
+	`${location.protocol}//${host}${location.port && `:${location.port}`}/`;
+
 /** @param {FunctionVersion} fn */
 export const mayUse = fn => fn.access !== "owner" || owns(fn);
 

@@ -15,8 +15,21 @@ const EXAMPLES = [
 	["*/15 9-17 * * mon-fri", "each quarter of an hour in office hours"],
 ];
 
+/** An input with suggestions. The gateway decides which names exist. */
+function zoneControls(value) {
+	const options = Intl.supportedValuesOf("timeZone").map(name => new Option(name));
+	const suggestions = el("datalist", { id: "fn-zones" }, ...options);
+	const input = textInput({ value, placeholder: "UTC" });
+	input.setAttribute("list", suggestions.id);
+	const hint = `An IANA name. Yours is ${new Intl.DateTimeFormat().resolvedOptions().timeZone}.`;
+	// Only a change is sent, because a cluster refuses the field until all nodes know it.
+	const read = () => (input.value === value ? undefined : input.value.trim() || null);
+	return { content: [field("Time zone", input, hint), suggestions], read };
+}
+
 function set() {
-	const { name, schedule } = current();
+	const { name, schedule, time_zone } = current();
+	const zone = zoneControls(time_zone ?? "");
 	const input = textInput({ value: schedule ?? "", required: true, pattern: ".*\\S.*" });
 	const examples = EXAMPLES.map(([times, text]) =>
 		el("div", "", el("code", "", times), small(` ${text}`)),
@@ -24,15 +37,12 @@ function set() {
 	return change({
 		title: `Run ${name} on a schedule`,
 		content: [
-			field(
-				"Cron schedule",
-				input,
-				"Minute, hour, day, month and weekday, as in crontab and in UTC.",
-			),
+			field("Cron schedule", input, "Minute, hour, day, month and weekday, as in crontab."),
 			el("div", "", ...examples),
+			...zone.content,
 		],
 		verb: "Set",
-		submit: () => putFunction(name, { schedule: input.value.trim() }),
+		submit: () => putFunction(name, { schedule: input.value.trim(), time_zone: zone.read() }),
 	});
 }
 
@@ -62,16 +72,16 @@ function nextRun({ next_run, hosting, key_deleted }) {
 
 /** @param {OpenFunction} fn */
 export function showSchedule(fn) {
-	const { name, schedule, hosting, volume } = fn;
+	const { name, schedule, time_zone, hosting, volume, background } = fn;
 	const jobs = el("a", { href: `#jobs?function=${name}` }, `Jobs of ${name}`);
 	const times = schedule
 		? [
-				["Cron schedule", el("code", "", schedule), small("UTC")],
+				["Cron schedule", el("code", "", schedule), small(time_zone ?? "UTC")],
 				["Next run", ...nextRun(fn)],
 			]
 		: [["Cron schedule", "None"]];
 	fill($("fn-schedule"), facts([...times, ["Past runs", jobs]]));
-	$("fn-schedule-card").hidden = (!hosting || Boolean(volume)) && !schedule;
+	$("fn-schedule-card").hidden = (!hosting || Boolean(volume || background)) && !schedule;
 	$("fn-set-schedule").hidden = !hosting;
 	$("fn-end-schedule").hidden = !schedule;
 }

@@ -3,6 +3,8 @@
 interface Controls {
 	"fn-filter": HTMLInputElement;
 	"fn-edit": HTMLAnchorElement;
+	"fn-whole-log": HTMLAnchorElement;
+	"fn-profile-seconds": HTMLSelectElement;
 	"fn-request": HTMLFormElement;
 	"fn-method": HTMLSelectElement;
 	"fn-path": HTMLInputElement;
@@ -26,8 +28,11 @@ interface FunctionVersion {
 	created: string;
 	key: string | null;
 	key_deleted?: boolean;
-	kind: "program" | "handler" | "server";
+	kind: "program" | "handler" | "server" | "background";
+	background?: boolean;
 	access: Access;
+	has_password?: boolean;
+	access_log?: boolean;
 	private: boolean;
 	task?: true;
 	deadline?: string | null;
@@ -35,6 +40,7 @@ interface FunctionVersion {
 	closed?: true;
 	archive?: string;
 	schedule?: string | null;
+	time_zone?: string | null;
 	next_run?: string | null;
 	handler?: string | null;
 	event?: string | null;
@@ -127,7 +133,16 @@ interface FunctionInstance extends Record<"age_ms" | "memory_mb" | "running" | "
 	last_wake_ms?: number;
 	asleep_ms?: number;
 	image_bytes?: number;
+	heap_used_bytes?: number;
+	heap_max_bytes?: number;
 }
+
+interface InstanceList {
+	instances: FunctionInstance[];
+	unreachable: number;
+}
+
+type FunctionState = Record<"label" | "tone" | "detail", string>;
 
 /** A response as the Call tab and the Run view show it. */
 interface AnswerView extends Record<"tone" | "status" | "detail", string> {
@@ -147,6 +162,8 @@ interface Follower {
 interface Tab {
 	id: string;
 	label: string;
+	/** Without this, every function has the tab. */
+	applies?: (fn: OpenFunction) => boolean;
 	/** Gets each answer while the tab is visible. */
 	show?: (fn: OpenFunction) => void;
 	/** Follows the first show() for an address. */

@@ -23,7 +23,13 @@ function add() {
 		return { env: { [variable]: value.value } };
 	};
 	const content = [field("Name", input), field("Value", value, EFFECT)];
-	return release({ title: "Add an environment variable", content, verb: "Add", read, send: patchFunction });
+	return release({
+		title: "Add an environment variable",
+		content,
+		verb: "Add",
+		read,
+		send: patchFunction,
+	});
 }
 
 function replace(variable) {

@@ -5,6 +5,7 @@ import { date } from "../format.js";
 import { showAliases } from "./aliases.js";
 import { aliasMarks, actions, rowButton } from "./controls.js";
 import { current, release } from "./current.js";
+import { kindName, takesCalls } from "./kinds.js";
 import { pageOf, pathOf, sendChange } from "./routes.js";
 
 const HASH_CHARS = 12;
@@ -35,9 +36,15 @@ function rollBack(version) {
 }
 
 /** @param {KeptVersion} kept */
-function codeOf({ kind, handler, archive }) {
+function codeOf(kept) {
+	const { handler, archive } = kept;
 	const origin = archive ? `jar ${archive.slice(0, HASH_CHARS)}` : "sources";
-	return el("span", "", [kind, handler].filter(Boolean).join(" "), small(` from ${origin}`));
+	return el(
+		"span",
+		"",
+		[kindName(kept), handler].filter(Boolean).join(" "),
+		small(` from ${origin}`),
+	);
 }
 
 /**
@@ -47,6 +54,7 @@ function codeOf({ kind, handler, archive }) {
 function versionRow(fn, kept) {
 	const { version, aliases, archive, created } = kept;
 	const isNewest = version === fn.version;
+	const isCallable = takesCalls(fn) && takesCalls(kept) && (isNewest || !fn.volume);
 	const link = (verb, href) => el("a", { href, ariaLabel: `${verb} version ${version}` }, verb);
 	return row(
 		[
@@ -59,7 +67,7 @@ function versionRow(fn, kept) {
 		actions(
 			!isNewest && rowButton("Roll back", `to version ${version}`, () => rollBack(version)),
 			!archive && link("Edit", `#edit/${fn.name}@${version}`),
-			(isNewest || !fn.volume) && link("Call", `${pageOf(fn)}/call?version=${version}`),
+			isCallable && link("Call", `${pageOf(fn)}/call?version=${version}`),
 		),
 	);
 }

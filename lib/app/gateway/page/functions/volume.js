@@ -5,13 +5,13 @@ import { field } from "../dialog.js";
 import { $, action, el, fill, notice, small } from "../dom.js";
 import { count, size, visible } from "../format.js";
 import { download } from "../transfer.js";
-import { facts, textInput } from "./controls.js";
+import { facts, textInput, usageMeter } from "./controls.js";
 import { change, current, release } from "./current.js";
+import { hasInstances } from "./kinds.js";
 import { patchFunction, sendChange, volumePath } from "./routes.js";
 
 const MB = 2 ** 20;
 const DEFAULT_MB = 1024;
-const WARNING_SHARE = 0.8;
 // A link cannot send the API key, so the browser has to hold the whole archive.
 const DOWNLOAD_MAX_BYTES = 512 * MB;
 const TONES = { ready: "good", unavailable: "bad" };
@@ -65,12 +65,16 @@ async function save() {
 }
 
 /** @param {Volume} volume */
-export function volumeUsage({ used_bytes, volume_mb, state }) {
+export const volumeMeter = ({ used_bytes, volume_mb }) =>
+	usageMeter("Used space", used_bytes, volume_mb * MB);
+
+/** @param {Volume} volume */
+function volumeUsage(volume) {
+	const { used_bytes, volume_mb, state } = volume;
 	const max = volume_mb * MB;
 	const mark = el("span", `mark ${TONES[state] ?? "busy"}`, state);
 	if (used_bytes === undefined) return [`Up to ${size(max)}`, mark];
-	const bar = { max, high: max * WARNING_SHARE, value: used_bytes, ariaLabel: "Used space" };
-	return [el("meter", bar), el("span", "", `${size(used_bytes)} of ${size(max)}`), mark];
+	return [volumeMeter(volume), el("span", "", `${size(used_bytes)} of ${size(max)}`), mark];
 }
 
 /** @param {Volume} volume */
@@ -87,10 +91,11 @@ function rowsOf(volume) {
 }
 
 /** @param {OpenFunction} fn */
-export function showVolume({ volume_status: volume, hosting, kind }) {
+export function showVolume(fn) {
+	const { volume_status: volume, hosting } = fn;
 	const none = [["Path", "None", small("Files are lost when an instance stops.")]];
 	fill($("fn-volume"), facts(volume ? rowsOf(volume) : none));
-	$("fn-volume-card").hidden = !volume && (!hosting || kind === "program");
+	$("fn-volume-card").hidden = !volume && (!hosting || !hasInstances(fn));
 	$("fn-add-volume").hidden = Boolean(volume);
 	$("fn-resize-volume").hidden = !volume;
 	$("fn-export-volume").hidden = (volume?.used_bytes ?? Infinity) > DOWNLOAD_MAX_BYTES;

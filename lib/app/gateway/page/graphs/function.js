@@ -38,9 +38,16 @@ const SCOPE =
 	"Calls are those through this gateway, and their latencies are upper bounds. " +
 	"Instances are those of the whole cluster.";
 
+const TRAFFIC = CHARTS.filter(({ title }) => title === "Calls" || title === "Latency");
+
+const historyOf = name => `functions/${encodeURIComponent(name)}/history`;
+
 /** Returns an element that refreshes itself while it is displayed. */
 export function functionGraphs(name) {
-	const element = graphs(`functions/${encodeURIComponent(name)}/history`, CHARTS);
+	const element = graphs(historyOf(name), CHARTS);
 	element.append(el("p", "", small(SCOPE)));
 	return element;
 }
+
+/** Like functionGraphs(), with only the calls and their latency. */
+export const trafficGraphs = name => graphs(historyOf(name), TRAFFIC);

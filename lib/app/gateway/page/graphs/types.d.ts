@@ -32,3 +32,27 @@ interface Curves {
 	stepMs: number;
 	endMs: number;
 }
+
+/** A method at one place of a profile's call tree. */
+interface Frame {
+	name: string;
+	caller: Frame | null;
+	callees: Map<string, Frame>;
+	depth: number;
+	/** The number of samples, including those of the callees. */
+	total: number;
+	/** The number of samples in which the method itself was running. */
+	self: number;
+}
+
+/** The place of a frame, in fractions of the graph's width. */
+interface FrameBox extends Record<"left" | "width", number> {
+	frame: Frame;
+}
+
+interface HotMethod {
+	/** The place where the method was running most often. */
+	frame: Frame;
+	/** The sum over all its frames. */
+	self: number;
+}

@@ -118,7 +118,9 @@ function showKeys(jobs) {
 
 function textIfEmpty() {
 	if (next) return "No jobs here. Choose Older to continue the search.";
-	return hasFilters() ? "No jobs match these filters." : "No jobs yet. Start one in the Run view.";
+	return hasFilters()
+		? "No jobs match these filters."
+		: "No jobs yet. Start one in the Run view.";
 }
 
 function showTurns() {

@@ -34,7 +34,8 @@ const OMITTED = [
 export function usesPreview() {
 	const extras = extraFields();
 	if (isSolving() || !mayDeploy() || isTestSuite(sources())) return false;
-	if (extras.function || extras.main || extras.server || extras.junit) return false;
+	if (["function", "main", "server", "background", "junit"].some(name => extras[name]))
+		return false;
 	return Boolean(extras.handler) || isHandler(sources());
 }
 
