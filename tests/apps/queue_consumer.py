@@ -94,8 +94,10 @@ def stay_under_load(cluster: Cluster, orders: Orders, seconds: float) -> None:
     before, first, end = instances(cluster, "orders"), len(orders.consumers), time.time() + seconds
     idle, total = idle_ticks()
     orders.feed_until("the full load", lambda: time.time() > end, seconds + 60)
-    print(f"the processors were {1 - (idle_ticks()[0] - idle) / (idle_ticks()[1] - total):.0%} busy")
-    same("the instances", [i["id"] for i in before], [i["id"] for i in instances(cluster, "orders")])
+    idle_after, total_after = idle_ticks()
+    print(f"the processors were {1 - (idle_after - idle) / (total_after - total):.0%} busy")
+    after = instances(cluster, "orders")
+    same("the instances", [i["id"] for i in before], [i["id"] for i in after])
     same("the consumers under load", 1, len(set(orders.consumers[first:])))
 
 

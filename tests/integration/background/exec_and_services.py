@@ -70,6 +70,7 @@ class Commands(unittest.TestCase):
 
         process = wiki.begin_command("add=half")
         wiki.await_states("command")
+        self.assertIn("cannot be inspected", wiki.client("profile", "-", 125))
         self.assertIn("another command", wiki.client("exec", status=125))
         self.assertIn("a command is using", wiki.client("update", "--idle-ms 99999 --retry 0", 125))
         process.send_signal(signal.SIGTERM)
@@ -91,6 +92,7 @@ class Services(unittest.TestCase):
         self.assertIn("must keep running", bot.client("update", "-- out=done", 1))
         self.assertNotIn("has failed", bot.await_log("computed"))
         self.assertEqual(bot.await_states("busy")[0]["version"], 1)
+        self.assertEqual(owner.ok("POST", "/functions/bot/heap-dump").data[:12], b"JAVA PROFILE")
         admin.ok("PUT", "/keys/ann", {"hosting": False})
         bot.await_log("goodbye")
         admin.ok("PUT", "/keys/ann", {"hosting": True})
@@ -99,7 +101,8 @@ class Services(unittest.TestCase):
         for option in "--hibernate", "--handler Script", "--port 80":
             output = Script(owner, "bad").deploy(f"--background {option}", 125)
             self.assertIn(option.split()[0][2:], output)
-        self.assertIn("hosting", Script(admin.with_new_key("cy"), "bad").deploy("--background", 125))
+        student = admin.with_new_key("cy")
+        self.assertIn("hosting", Script(student, "bad").deploy("--background", 125))
 
 
 with cluster:

@@ -39,10 +39,12 @@ class Script:
     def rows(self) -> list[str]:
         return self.api.retry("GET", f"/fn/{self.name}/").text.split()
 
-    def await_states(self, *states: str) -> Any:
+    def instances(self) -> list[dict[str, Any]]:
+        return list(self.api.retry("GET", f"/functions/{self.name}/instances").json["instances"])
+
+    def await_states(self, *states: str) -> list[dict[str, Any]]:
         return wait_for(
-            f"the states {states}",
-            lambda: self.api.retry("GET", f"/functions/{self.name}/instances").json["instances"],
+            f"the states {states}", self.instances,
             lambda found: sorted(instance["state"] for instance in found) == list(states))
 
     def await_log(self, text: str) -> str:

@@ -27,7 +27,7 @@ class Captures(unittest.TestCase):
         cls.f.call(f"/leak?{LEAKS}")
 
     def test_the_list_has_the_heap_use(self) -> None:
-        wait_for("the leak", lambda: self.f.instance().get("heap_used_bytes", 0),
+        wait_for("the leak", lambda: int(self.f.instance().get("heap_used_bytes", 0)),
                  lambda used: int(used) > LEAKS * 1000)
         self.assertEqual(128 << 20, self.f.instance()["heap_max_bytes"])
         self.assertRegex(subprocess.check_output(self.f.client("instances"), text=True),

@@ -85,7 +85,7 @@ class DefaultJdk(unittest.TestCase):
         dump = f.api.connect().begin("POST", f"{f.path}/heap-dump")
         with paused(*wait_for("the holder", lambda: holders(self.cluster))):
             call = f.api.connect().begin("GET", "/fn/slow/await-dump")
-            age_ms = f.instance()["age_ms"]
+            age_ms = int(f.instance()["age_ms"])
             wait_for("wall_ms to pass", lambda: int(f.instance()["age_ms"]) > age_ms + 4000)
         self.assertEqual("fine", call.finish().text)
         self.assertEqual(100_000, count_leaks(dump.finish().data))
