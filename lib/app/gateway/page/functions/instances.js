@@ -80,6 +80,7 @@ function instanceRow(instance) {
 	const summary = `${age(age_ms)} · ${memory_mb} MB · ${count(calls, "call")}`;
 	const heap = heapOf([instance]);
 	const button = (label, inspect) =>
+		state !== "command" &&
 		el(
 			"button",
 			{ ariaLabel: `${label} of instance ${id}`, onclick: () => inspect(id) },

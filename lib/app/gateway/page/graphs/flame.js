@@ -5,9 +5,9 @@ import { el, small } from "../dom.js";
 import { count, percent, visible } from "../format.js";
 import { layOutFrames } from "./stacks.js";
 
-const JDK = /^(java|javax|jdk|sun|com\.sun)\./;
+const PLATFORM = /^(java|javax|jdk|sun|com\.sun|jsl)\./;
 const HELP =
-	"Callers are above the methods that they call, and the JDK is blue. " +
+	"Callers are above the methods that they call. The JDK and jsl are blue. " +
 	"Arrow keys select a frame, a click or Enter zooms in, and Escape resets the zoom.";
 
 /** @param {string} name "java.util.HashMap.get" gives "HashMap.get". */
@@ -65,7 +65,7 @@ export class FlameGraph {
 		const node = el("div", { role: "treeitem", tabIndex: -1 }, withoutPackage(name));
 		node.ariaLabel = `${name}: ${this.#numbersOf(frame)}`;
 		node.ariaLevel = `${frame.depth + 1}`;
-		node.classList.toggle("jdk", JDK.test(name));
+		node.classList.toggle("platform", PLATFORM.test(name));
 		node.classList.toggle("outer", !frame.caller || frame.depth < zoomed.depth);
 		node.style.gridRow = node.ariaLevel;
 		node.style.marginLeft = `${100 * left}%`;
