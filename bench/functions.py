@@ -179,10 +179,11 @@ def access(args: argparse.Namespace) -> None:
     if '"access"' not in cluster.ok("GET", f"{function}/logs").text:
         raise SystemExit("functions.py: the access log is empty")
     cluster.close()
-    mid = print_loads(rounds)
+    print_loads(rounds)
     for name in names[1:]:
-        verdict(f"rate with the {name} / plain", mid[name]["rate"] / mid["plain"]["rate"],
-                0.8, 0.95)
+        # The machine's speed varies more between rounds than the variants differ.
+        ratios = [r[name]["rate"] / r["plain"]["rate"] for r in rounds]
+        verdict(f"rate with the {name} / plain", lab.percentile(ratios, 50), 0.8, 0.95)
 
 
 def fresh(source: str) -> str:
