@@ -39,7 +39,7 @@ done
 
 # Each command of jsl-client has a help of its own, and the manual page has all their options.
 client=$JSL_BIN/jsl-client
-commands=$("$client" --help | grep -oE '^  [a-z]+' | tr -d ' ' | LC_ALL=C sort)
+commands=$("$client" --help | grep -oE '^  [a-z][a-z-]*' | tr -d ' ' | LC_ALL=C sort)
 same "commands" "$commands" "$(completed jsl-client '')"
 same "jsl-client --verb" --verbose "$(completed "$client" --verb)"
 

@@ -61,6 +61,8 @@ class Examples(unittest.TestCase):
                 self.assertIn(b"change-voters", answer.body)  # which --dev does not allow
             elif path.startswith("/known-host"):
                 self.assertIn("trusted-proxies", answer.body["detail"])  # --dev has none
+            elif path.endswith("/exec"):
+                self.assertIn("as a job", answer.body["detail"])  # see exec_and_services.py
             elif "/heap-dump" in path or "/profile" in path:
                 self.assertEqual(answer.status, 409, answer)  # captures.py has an instance
             elif path.startswith("/volumes/"):
