@@ -456,6 +456,9 @@ enum jsl_rule {
 	JSL_RULE_W28_FREE,         /* a restored version evicts nothing */
 	JSL_RULE_W28_LAST,         /* it starts only on a free core */
 	JSL_RULE_W28_SLEEP,        /* a former sleeper hibernates at once */
+	JSL_RULE_W29_STOP,         /* a replaced service stops at once */
+	JSL_RULE_W30_ONCE,         /* a command is never repeated */
+	JSL_RULE_W30_KEEP,         /* no start of its owner evicts it */
 	JSL_RULE_W8_CALLERS,       /* a nested call evicts no busy caller */
 	JSL_RULE_W8_HELD,          /* nor does it wait for one that drains */
 	JSL_RULE_W8_GUEST,         /* its instance may start in the reserve */
@@ -580,6 +583,8 @@ enum jsl_rule {
 	JSL_RULE_V6_VACATE,        /* no task overwrites unsaved data */
 	JSL_RULE_V6_SOURCE,        /* a snapshot reads only data that is still unsaved */
 	JSL_RULE_V6_STORED,        /* data stays unsaved until a snapshot has it */
+	JSL_RULE_V8_FINAL,         /* the start of a service is never undone */
+	JSL_RULE_V8_HALT,          /* its failure halts the previous revision */
 };
 /* clang-format on */
 

@@ -52,6 +52,7 @@ sources() {
 		echo "$src"/tests/sim/{volumes/*,options}.c
 		return
 		;;
+	volume_trials) echo "$src"/lib/{base,app/volumes}/*.c "$src/tests/unit/test_$1.c" && return ;;
 	pool*) echo "$src"/lib/{base/*,app/functions/pool/*/*}.c "$src/tests/unit/test_$1.c" && return ;;
 	router*)
 		echo "$src"/lib/{base/*,app/functions/{model/placement,router/*},request/stream}.c

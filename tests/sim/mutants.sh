@@ -19,7 +19,7 @@ LIMIT_S=${MUTANT_LIMIT_S:-600}
 # one that is not R13_TRUST, that a refusal is of this leader and newer than its
 # heartbeat, is not missed alone while refusals are true.
 # "files", "disk" and "record" are the suites that tear and damage files; they have no seeds.
-# Neither have "needs" and the unit suites whose names begin with "pool", "router" or "store_".
+# Neither have "needs", "volume_trials" and the suites that begin with "pool", "router" or "store_".
 rows() {
 	cat <<'ROWS'
 none|election|1000|nothing
@@ -52,6 +52,8 @@ none|pool_replace|0|nothing
 none|pool_streams|0|nothing
 none|pool_nested|0|nothing
 none|pool_sleep|0|nothing
+none|pool_background|0|nothing
+none|volume_trials|0|nothing
 none|functions|200|nothing
 none|uploads|100|nothing
 none|store_catalog|0|nothing
@@ -547,6 +549,9 @@ none|pool_restore|0|nothing
 W28_FREE|pool_restore|0|a restored version evicts nothing
 W28_LAST|pool_restore|0|it starts only on a free core
 W28_SLEEP|pool_restore|0|a former sleeper hibernates at once
+W29_STOP|pool_background|0|a replaced service stops at once
+W30_ONCE|pool_background|0|a command is never repeated
+W30_KEEP|pool_background|0|no start of its owner evicts it
 W8_CALLERS|pool_nested|0|a target evicts no busy caller
 W8_HELD|pool_nested|0|nor waits for one that drains
 W8_GUEST|functions|1|it may start in the reserve
@@ -660,6 +665,8 @@ V6_YIELD|volumes|200|a release ends a snapshot
 V6_VACATE|volumes|200|no task overwrites unsaved data
 V6_SOURCE|volumes|2000|a snapshot reads only unsaved data
 V6_STORED|volumes|200|data stays unsaved until a snapshot has it
+V8_FINAL|volume_trials|0|a service's start is never undone
+V8_HALT|volume_trials|0|its failure halts the old revision
 ROWS
 }
 

@@ -62,7 +62,7 @@ static void order_mirror(struct jsl_arbiter *a)
 
 static bool is_irreversible(const struct jsl_arbiter *a)
 {
-	return (a->trial & JSL_ARBITER_BACKGROUND) != 0;
+	return (a->trial & JSL_ARBITER_BACKGROUND) != 0 && JSL_RULE(V8_FINAL);
 }
 
 static void order_save(struct jsl_arbiter *a, enum jsl_arbiter_change change,
@@ -124,7 +124,8 @@ static void arm(struct jsl_arbiter *a)
 	a->was_halted = next.is_halted;
 	if (is_irreversible(a))
 		keep_mirror(a, &next);
-	next.is_halted |= a->trial == JSL_ARBITER_BACKGROUND && next.served.number != 0;
+	next.is_halted |= a->trial == JSL_ARBITER_BACKGROUND && next.served.number != 0 &&
+			  JSL_RULE(V8_HALT);
 	order_save(a, JSL_ARBITER_ARMED, next);
 }
 

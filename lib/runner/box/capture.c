@@ -89,8 +89,8 @@ void box_capture_end(struct box_capture *c)
 	if (c->id == 0)
 		return;
 	(void)unlinkat(c->classes, REQUEST, 0);
-	fd = open_file(c, c->pipe,
-		       O_RDWR); /* releases an agent that waits for a reader */
+	/* This releases an agent that waits for a reader. */
+	fd = open_file(c, c->pipe, O_RDWR);
 	(void)unlinkat(c->classes, c->pipe, 0);
 	if (fd >= 0)
 		close(fd);
@@ -124,8 +124,7 @@ static int find_part(const struct box_capture *c, const struct box_call *call)
 	return -1;
 }
 
-/** Returns a pipe for writing, or -1. The JVM later appends the empty file to its dump.
- */
+/** Returns a pipe for writing, or -1. The JVM later appends the empty file. */
 static int open_segment(const struct box_capture *c, uint32_t part)
 {
 	char name[PATH_SIZE];

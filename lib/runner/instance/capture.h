@@ -25,8 +25,8 @@ struct jsl_runner__capture_opts {
 	struct jsl_runner__held_file_opts file; /* without the size and the callback */
 	enum jsl_capture_kind kind;
 	uint32_t seconds;
-	void (*on_due)(
-		void *instance); /* from the loop, and never from a function below */
+	/* Called from the loop, and never from a function below. */
+	void (*on_due)(void *instance);
 	void *instance;
 	void (*done)(void *arg, const struct jsl_capture *result); /* NULL: cancelled */
 	void *arg;

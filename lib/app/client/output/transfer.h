@@ -21,8 +21,7 @@ void client_transfer_progress(void *transfer, uint64_t bytes, bool has_ended);
 
 double client_transfer_mb(const struct client_transfer *t);
 
-/** Like client_download_open(), but "-" is standard output. @what is like "an archive".
- */
+/** Like client_download_open(), but "-" is standard output. Errors name @what. */
 int client_transfer_open(struct client_download *d, const char *what);
 
 /** Save the response for @path in @d, and commit it. Returns the exit code. */

@@ -49,8 +49,7 @@ struct jsl_key jsl_guesses_client(struct jsl_addr addr);
 uint64_t jsl_guesses_wait_us(const struct jsl_guesses *g, uint64_t now_us,
 			     struct jsl_key client);
 
-/** True if @guess repeats its client's last wrong one, as a page with an old password
- * does. */
+/** True if @guess repeats its client's last wrong one, as a stale page does. */
 bool jsl_guesses_is_repeat(const struct jsl_guesses *g, struct jsl_guess guess);
 
 void jsl_guesses_record(struct jsl_guesses *g, uint64_t now_us, struct jsl_guess guess,

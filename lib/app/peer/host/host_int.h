@@ -250,8 +250,7 @@ void host__command_output(struct host_command *c, enum jsl_instance_stream strea
 			  struct jsl_bytes bytes);
 /** The program has exited with @result, which no later event changes. */
 void host__command_exited(struct host_command *c, const struct jsl_result *result);
-/** Its instance is about to be freed. @why counts only if the command has no result yet.
- */
+/** Its instance is about to be freed. @why counts only without an earlier result. */
 void host__command_ended(struct host_command *c, const struct jsl_result *why);
 void host__free_commands(struct host *h);
 

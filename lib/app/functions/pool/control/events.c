@@ -175,7 +175,7 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 		back_off(&v->failures, now_us);
 		v->unable = unable;
 	}
-	v->gone |= pool_is_command(v); /* W30: it is never repeated */
+	v->gone |= pool_is_command(v) && JSL_RULE(W30_ONCE);
 	v->used_us = now_us;
 	jsl_list_remove(&i->link);
 	jsl_list_remove(&i->action);

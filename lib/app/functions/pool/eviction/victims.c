@@ -149,7 +149,7 @@ static bool is_eligible(const struct search *s, const struct jsl_pool_instance *
 		return false;
 	/* W30. It would not start again, so it yields to nothing of its own owner. */
 	if (s->claimant != NULL && pool_is_command(i->version) &&
-	    s->claimant->owner == i->version->owner)
+	    s->claimant->owner == i->version->owner && JSL_RULE(W30_KEEP))
 		return false;
 	if (i->role != POOL_REGULAR || !jsl_list_empty(&i->victim))
 		return false;

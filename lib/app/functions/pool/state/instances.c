@@ -91,13 +91,12 @@ void jsl_pool__retire_all(struct jsl_pool *p, struct jsl_pool_version *v,
 		jsl_pool__retire(p, pool_instance_of(it), why);
 }
 
-/* W29. Above the minimum, a service stays only until another worker can have taken over.
- */
+/* W29. A surplus service stays only until another worker can have taken over. */
 static uint64_t service_end(const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
 
-	if (v->gone || v->settings.min_instances == 0)
+	if ((v->gone || v->settings.min_instances == 0) && JSL_RULE(W29_STOP))
 		return 0;
 	return jsl_max(i->used_us, v->lowered_us) +
 	       jsl_max(POOL_GRACE_US, 2 * v->start_us);
