@@ -82,7 +82,7 @@ START_TEST(a_new_owner_inherits_no_deadline_and_no_held_output)
 		return;
 	vm = start_jvm(&first);
 	jsl_runner__vm_set_deadline(vm, 600000, JSL_STOP_DISMISSED);
-	jsl_runner__vm_hold_stdout(vm, true);
+	jsl_runner__vm_hold(vm, JSL_STDOUT, true);
 	jsl_runner__vm_set_owner(vm, &ops, &second);
 	ck_assert(event_pending(&vm->out.ev, EV_READ, NULL));
 	while (second.frames == 0)
