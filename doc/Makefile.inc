@@ -28,7 +28,6 @@ docoperationsdir = $(docdir)/operations
 dist_docoperations_DATA = \
 	%D%/operations/api-keys.md \
 	%D%/operations/cluster.md \
-	%D%/operations/hibernation.md \
 	%D%/operations/install.md \
 	%D%/operations/kubernetes.md \
 	%D%/operations/monitoring.md \
@@ -69,6 +68,22 @@ dist_docinternals_DATA = \
 	%D%/internals/releasing.md \
 	%D%/internals/sandbox.md \
 	%D%/internals/testing.md
+
+docprotocolsdir = $(docinternalsdir)/protocols
+dist_docprotocols_DATA = \
+	%D%/internals/protocols/deployments.md \
+	%D%/internals/protocols/election.md \
+	%D%/internals/protocols/files.md \
+	%D%/internals/protocols/functions.md \
+	%D%/internals/protocols/grading.md \
+	%D%/internals/protocols/hibernation.md \
+	%D%/internals/protocols/journal.md \
+	%D%/internals/protocols/membership.md \
+	%D%/internals/protocols/queue.md \
+	%D%/internals/protocols/requests.md \
+	%D%/internals/protocols/store.md \
+	%D%/internals/protocols/streams.md \
+	%D%/internals/protocols/volumes.md
 
 EXTRA_DIST += %D%/Doxyfile %D%/internals/architecture.dot %D%/mainpage.dox
 

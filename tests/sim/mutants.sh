@@ -689,13 +689,13 @@ V1 V5 V7|they concern records, directories, sizes and moves, which tests/integra
 EXPLANATIONS
 }
 
-# Prints the switches of rule.h and the rules of internals/protocols.md that have neither a row nor
+# Prints the switches of rule.h and the rules of internals/protocols/ that have neither a row nor
 # an explanation. The row of a clause, such as L3_FETCH, counts for the rule of the document.
 uncovered_rules() {
 	local covered
 	covered=$({ rows && explanations; } | cut -d'|' -f1 | tr ' ' '\n')
 	sed -nE 's/^\s+JSL_RULE_(\w+),.*/\1/p' "$src/lib/base/rule.h" | grep -vxF "$covered"
-	sed -nE 's/^\*\*([A-Z][0-9]+)\b.*/\1/p' "$src/doc/internals/protocols.md" |
+	sed -nE 's/^\*\*([A-Z][0-9]+)\b.*/\1/p' "$src"/doc/internals/protocols/*.md |
 		grep -vxF "$(cut -d_ -f1 <<<"$covered")"
 }
 

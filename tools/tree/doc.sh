@@ -47,11 +47,16 @@ for page in README $pages doc/*/*.dot doc/*.dox man/jsl[-.]*.[158] man/libjsl.3 
 	done
 done >>"$tmp/bad"
 
-# Each page is installed, and the table of contents links to it.
+# Each page is installed, and the table of contents links to it. The protocols have their own.
 for page in $pages; do
 	name=${page#doc/}
 	grep -qF "%D%/$name" doc/Makefile.inc || echo "$page: missing from doc/Makefile.inc"
-	[ "$name" = README.md ] || grep -qF "]($name)" doc/README.md || echo "$page: missing from doc/README.md"
+	case $name in
+	README.md) continue ;;
+	internals/protocols/*) index=doc/internals/protocols.md link=${name#internals/} ;;
+	*) index=doc/README.md link=$name ;;
+	esac
+	grep -qF "]($link)" "$index" || echo "$page: missing from $index"
 done >>"$tmp/bad"
 
 [ "$(wc -l <README)" -le 100 ] || echo "README: more than 100 lines" >>"$tmp/bad"
