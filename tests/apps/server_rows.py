@@ -181,5 +181,5 @@ ROWS = [
     compared("wiremock", APPS / "wiremock", wiremock, Commands(
         java="env -C mock java -jar wiremock-standalone.jar",
         deploy="jsl-client deploy mock mock --main-jar wiremock-standalone.jar --server"
-               " --port 8080")),
+               " --port 8080"), guide="doc/guides/products.md"),
 ]

@@ -4,7 +4,7 @@ package jsl.agent.json;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Maps JSON to objects and back, by the rules of AWS Lambda's runtime; doc/guides/lambda.md has
+ * Maps JSON to objects and back, by the rules of AWS Lambda's runtime; doc/reference/lambda.md has
  * them. Reflection looks at each type once. A failure throws a JsonException.
  */
 public final class Json {
