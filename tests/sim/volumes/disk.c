@@ -194,9 +194,16 @@ void disk_cut_power(void)
 		w.disk.state = w.disk.synced_state;
 	w.disk.synced_state = w.disk.state;
 	for (struct dir *d = w.disk.dirs; d < w.disk.dirs + JSL_ARBITER_ROLES; d++) {
-		for (unsigned f = 0; f < FILES; f++)
-			if (chance(50))
-				set_file(d, f, d->synced.files[f]);
+		/* What a snapshot must contain loses the same changes. */
+		struct dir *owed = &w.ledger.unsaved[d - w.disk.dirs];
+
+		for (unsigned f = 0; f < FILES; f++) {
+			if (!chance(50))
+				continue;
+			set_file(d, f, d->synced.files[f]);
+			owed->data.files[f] = owed->synced.files[f];
+		}
 		d->synced = d->data;
+		owed->synced = owed->data;
 	}
 }

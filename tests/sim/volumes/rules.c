@@ -123,10 +123,10 @@ static void review_unsaved(const struct jsl_arbiter_action *save)
 		bool is_unsaved = (save->state.unsaved >> dir & 1) != 0;
 
 		if (is_unsaved && !was_unsaved)
-			w.ledger.unsaved[dir] = w.disk.dirs[dir].synced;
+			w.ledger.unsaved[dir] = w.disk.dirs[dir];
 		if (was_unsaved && !is_unsaved && save->change == JSL_ARBITER_STORED)
 			expect(same_data(&w.worker.transfer.archive,
-					 &w.ledger.unsaved[dir]),
+					 &w.ledger.unsaved[dir].data),
 			       "V6: unsaved data counts as stored, but no snapshot has "
 			       "it");
 	}

@@ -19,6 +19,9 @@
 #define ACTS	    25
 #define RECOVERY_US (120 * SECONDS) /* a failed start pauses for up to a minute */
 
+/* An import replaces data with unsynced writes, which its snapshot then contains. */
+#define UNSYNCED_SEED 1075
+
 enum fault {
 	KILL_WORKER,
 	CUT_POWER,
@@ -303,7 +306,8 @@ int main(int argc, char **argv)
 	else if (o.seeds != 0)
 		ok = run_seeds(o.seeds);
 	else
-		ok = run_stories(NULL, false) && run_seeds(SEEDS);
+		ok = run_stories(NULL, false) && run_seeds(SEEDS) &&
+		     run_seed(UNSYNCED_SEED, false);
 	printf("%" PRIu64 " runs in %.1f s: %" PRIu64 " events, %" PRIu64
 	       " answered calls\n",
 	       n_runs, options_seconds() - from, n_events, n_answers);

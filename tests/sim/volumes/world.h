@@ -162,7 +162,7 @@ struct ledger {
 	bool is_complete[IMPORTS];
 	uint64_t states[STATES]; /* hashes of the data since the export was requested */
 	size_t n_states;
-	struct data unsaved[JSL_ARBITER_ROLES]; /* of each directory, when it became so */
+	struct dir unsaved[JSL_ARBITER_ROLES]; /* of each directory, when it became so */
 };
 
 struct world {
