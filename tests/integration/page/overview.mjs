@@ -49,6 +49,8 @@ await test("the link is offered only where a browser can follow it", async () =>
 	assert(await opener(locked).isHidden());
 	assert.equal(await openApplication(await open(`${OPEN_URL}/#functions/wiki`)), `${OPEN_URL}/fn/wiki/`);
 
+	// Each part of the overview is due for a refresh before the console knows the new user.
+	await locked.route("**/about", route => setTimeout(() => route.continue().catch(() => {}), 1500));
 	await press(locked, "API key");
 	await enterKey(locked, "another API key", (await api("PUT", "keys/reader", {})).secret);
 	await sees(locked, "#fn-request");

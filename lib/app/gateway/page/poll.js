@@ -12,7 +12,7 @@ export function poll(element, load, show, fail, pauseMs) {
 		const mine = ++newest;
 		const isNewest = () => mine === newest;
 		while (isNewest() && !element.hidden) {
-			if (!document.hidden) {
+			if (!document.hidden && !element.skipsTurn) {
 				await load().then(
 					data => isNewest() && show(data),
 					error => isNewest() && fail(error),

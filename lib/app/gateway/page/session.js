@@ -6,7 +6,11 @@ import { poll } from "./poll.js";
 
 /** @type {About | null} */
 let about = null; // the last answer, which stays while the gateway is silent
+let isKeyNew = false;
 const listeners = [];
+
+/** True from the entry of a key until the gateway has said whose it is. */
+export const isSigningIn = () => isKeyNew;
 
 /** False until the gateway has answered. */
 export const isAdmin = () => about?.key === null;
@@ -64,11 +68,13 @@ async function load() {
 
 function show(answer) {
 	about = answer;
+	isKeyNew = false;
 	document.body.classList.toggle("submit-only", !mayDeploy());
 	for (const listener of listeners) listener.show(answer);
 }
 
 function fail(error) {
+	isKeyNew = false;
 	if (error.status === 401) about = null;
 	for (const listener of listeners) listener.fail(error);
 }
@@ -78,5 +84,6 @@ export const startSession = poll(document.body, load, show, fail);
 // The rights of the former key end at once.
 $("ask").addEventListener("submit", () => {
 	about = null;
+	isKeyNew = true;
 	startSession();
 });

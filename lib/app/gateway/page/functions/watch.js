@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Polls for a part of the view.
 import { poll } from "../poll.js";
+import { isSigningIn } from "../session.js";
 
 /** Like poll(), but also ends when a parent of the part is hidden, or while isPaused says so. */
 export function watch(part, load, show, fail, isPaused = () => false) {
 	const state = {
 		get hidden() {
 			return part.closest("[hidden]") !== null || isPaused();
+		},
+		// A new key must not ask for what only the former one may read.
+		get skipsTurn() {
+			return isSigningIn();
 		},
 	};
 	return poll(state, load, show, fail);
