@@ -4,7 +4,6 @@
 
 #include "config.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <time.h>
 
@@ -16,16 +15,30 @@
 #define DIGITS		    "0123456789"
 #define DURATION_DIGITS_MAX 8 /* so that a number of days cannot overflow */
 
+/* Each line of a function's log has a time, for which strftime() is too slow. */
+static char *put_digits(char *to, size_t n, int value, char separator)
+{
+	for (size_t i = n; i-- > 0; value /= 10)
+		to[i] = DIGITS[value % 10];
+	to[n] = separator;
+	return to + n + 1;
+}
+
 const char *jsl_timestamp_format(uint64_t us, char ret_text[JSL_TIMESTAMP_MAX])
 {
 	time_t seconds = (time_t)jsl_min(us / SECOND_US, LAST_SECOND);
 	struct tm tm = {0};
-	size_t len;
+	char *to = ret_text;
 
 	(void)gmtime_r(&seconds, &tm);
-	len = strftime(ret_text, JSL_TIMESTAMP_MAX, "%Y-%m-%dT%H:%M:%S", &tm);
-	snprintf(ret_text + len, JSL_TIMESTAMP_MAX - len, ".%06uZ",
-		 (unsigned)(us % SECOND_US));
+	to = put_digits(to, 4, tm.tm_year + 1900, '-');
+	to = put_digits(to, 2, tm.tm_mon + 1, '-');
+	to = put_digits(to, 2, tm.tm_mday, 'T');
+	to = put_digits(to, 2, tm.tm_hour, ':');
+	to = put_digits(to, 2, tm.tm_min, ':');
+	to = put_digits(to, 2, tm.tm_sec, '.');
+	to = put_digits(to, 6, (int)(us % SECOND_US), 'Z');
+	*to = '\0';
 	return ret_text;
 }
 

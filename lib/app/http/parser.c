@@ -110,10 +110,14 @@ int jsl_http__head_end(const char *data, size_t len, size_t scanned, size_t max)
 	size_t end = jsl_min(len, max);
 
 	for (size_t i = scanned; i < end; i++) {
-		if (data[i] == '\0')
+		const char *lf = memchr(data + i, '\n', end - i);
+		size_t n = lf != NULL ? (size_t)(lf - data) - i : end - i;
+
+		if (memchr(data + i, '\0', n) != NULL)
 			return -400;
-		if (data[i] != '\n')
-			continue;
+		if (lf == NULL)
+			break;
+		i += n;
 		if (i == 0 || data[i - 1] != '\r')
 			return -400;
 		if (i >= 3 && data[i - 2] == '\n')

@@ -303,6 +303,15 @@ static int open_for_append(struct jsl_logs_folder *f, size_t len, uint64_t file_
 	return jsl_steal_fd(&fd);
 }
 
+static size_t count_lines(const char *at, const char *end)
+{
+	size_t n = 0;
+
+	for (; (at = memchr(at, '\n', (size_t)(end - at))) != NULL; at++)
+		n++;
+	return n;
+}
+
 int jsl_logs_folder_append(struct jsl_logs_folder *f, struct jsl_bytes lines,
 			   uint64_t file_bytes, size_t *ret_n)
 {
@@ -319,8 +328,8 @@ int jsl_logs_folder_append(struct jsl_logs_folder *f, struct jsl_bytes lines,
 		if (len <= 0)
 			return len < 0 ? -errno : -EIO;
 		set_size(f, file, file->bytes + (uint64_t)len);
-		while (len-- > 0)
-			*ret_n += *at++ == '\n';
+		*ret_n += count_lines(at, at + len);
+		at += len;
 		f->is_torn = at[-1] != '\n';
 	}
 	return 0;
