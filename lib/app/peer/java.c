@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/statvfs.h>
 #include <sys/vfs.h>
+#include <unistd.h>
 
 #include <jsl/err.h>
 
@@ -124,18 +125,25 @@ static void print_line(void *arg, const char *name, bool ok, bool required,
 	       name, text);
 }
 
-/* The directory need not exist yet. */
-static void check_room(const struct jsl_conf *conf, const char *data_dir,
-		       struct findings *f)
+/* Returns @path or its nearest parent that exists, usually in @buffer. */
+static const char *existing_part(const char *path, char buffer[DAEMON_PATH_MAX])
+{
+	char *dir = buffer;
+
+	snprintf(buffer, DAEMON_PATH_MAX, "%s", path);
+	while (access(dir, F_OK) < 0 && strcmp(dir, ".") != 0 && strcmp(dir, "/") != 0)
+		dir = dirname(dir);
+	return dir;
+}
+
+static void check_room(const struct jsl_conf *conf, const char *dir, struct findings *f)
 {
 	uint64_t reserve_mb = jsl_conf_disk_reserve(conf) >> 20, free_mb;
-	char copy[DAEMON_PATH_MAX], text[DAEMON_PATH_MAX + 128], *dir = copy;
+	char text[DAEMON_PATH_MAX + 128];
 	struct statvfs fs;
 
-	snprintf(copy, sizeof(copy), "%s", data_dir);
-	for (; statvfs(dir, &fs) < 0; dir = dirname(dir))
-		if (strlen(dir) <= 1)
-			return;
+	if (statvfs(dir, &fs) < 0)
+		return;
 	free_mb = (uint64_t)fs.f_bavail * fs.f_frsize >> 20;
 	snprintf(text, sizeof(text),
 		 "%" PRIu64 " MB are free in %s; files leave %" PRIu64
@@ -144,12 +152,16 @@ static void check_room(const struct jsl_conf *conf, const char *data_dir,
 	print_line(f, "room for files", free_mb > reserve_mb, false, text);
 }
 
-static void check_snapshots(const struct jsl_conf *conf,
-			    const struct jsl_runner_opts *opts, struct findings *f)
+static void check_volumes(const struct jsl_conf *conf, const struct jsl_runner_opts *opts,
+			  const char *dir, struct findings *f)
 {
-	char text[2 * JSL_CONF_ERRMSG_MAX];
-	bool ok = peer_check_snapshots(conf, opts, text, sizeof(text));
+	char text[DAEMON_PATH_MAX + 2 * JSL_CONF_ERRMSG_MAX];
+	bool ok = peer_check_volumes(conf, opts, dir, text, sizeof(text));
 
+	print_line(f, "volumes", ok, false, text);
+	if (!conf->volumes.enabled || !conf->volumes.snapshots)
+		return;
+	ok = peer_check_snapshots(conf, opts, text, sizeof(text));
 	print_line(f, "snapshots", ok, false, text);
 }
 
@@ -172,7 +184,7 @@ static void print_verdict(const struct jsl_conf *conf, const struct findings *f,
 int java_check(const struct program *p, const struct options *o)
 {
 	struct jsl_conf *conf = daemon_load_conf(p->name, o->config);
-	char state_dir[DAEMON_PATH_MAX];
+	char state_dir[DAEMON_PATH_MAX], existing[DAEMON_PATH_MAX];
 	struct jsl_runner_opts opts;
 	struct findings findings = {0};
 	struct java_parts parts;
@@ -189,9 +201,10 @@ int java_check(const struct program *p, const struct options *o)
 		print_line(
 			&findings, "hibernation", false, false,
 			"instances only freeze, because functions.hibernation-mb is 0");
+	data_dir = existing_part(data_dir, existing);
 	check_room(conf, data_dir, &findings);
-	if (r == 0 && conf->volumes.enabled && conf->volumes.snapshots)
-		check_snapshots(conf, &opts, &findings);
+	if (r == 0)
+		check_volumes(conf, &opts, data_dir, &findings);
 	print_verdict(conf, &findings, r);
 	jsl_conf_free(conf);
 	return r == 0 ? EXIT_SUCCESS : EXIT_FAILURE;

@@ -26,6 +26,7 @@
 #define ID_FORMAT      "%016" PRIx64
 #define ID_DIGITS      16
 #define DISK_ID	       "disk-id"
+#define DISK_LOCK      "lock"
 #define STATE	       "state"
 #define PART	       "part" /* a file until it is renamed */
 #define NEW	       ".new" /* ends the name of a volume until it is complete */
@@ -148,7 +149,7 @@ static int claim_disk(struct volume_disk *disk)
 
 	if (dir_fd < 0)
 		return dir_fd;
-	disk->lock_fd = lock_file(dir_fd, "lock");
+	disk->lock_fd = lock_file(dir_fd, DISK_LOCK);
 	if (disk->lock_fd < 0)
 		return disk->lock_fd == -EWOULDBLOCK ? -EBUSY : disk->lock_fd;
 	n = read_file(dir_fd, DISK_ID, text, sizeof(text) - 1);
@@ -182,6 +183,17 @@ void volume_disk_close(struct volume_disk *disk)
 	if (disk->dir != NULL && disk->lock_fd >= 0)
 		(void)close(disk->lock_fd);
 	free(jsl_steal(&disk->dir));
+}
+
+void volume_disk_remove(const char *dir)
+{
+	static const char *const files[] = {DISK_LOCK, DISK_ID, PART, ""};
+	char path[PATH_MAX];
+
+	for (size_t i = 0; i < JSL_COUNT(files); i++) {
+		snprintf(path, sizeof(path), "%s/%s", dir, files[i]);
+		(void)remove(path);
+	}
 }
 
 int volume_disk_prepare_repositories(const struct volume_disk *disk)

@@ -43,6 +43,8 @@ struct volume_disk {
 /** Creates @dir if it is missing. -EBUSY: another worker has it; -EBADMSG: a bad id. */
 int volume_disk_open(struct volume_disk *ret_disk, const char *dir);
 void volume_disk_close(struct volume_disk *disk);
+/** Removes the directory @dir of a disk that has no volumes or repositories. */
+void volume_disk_remove(const char *dir);
 /** Creates the directory of the repositories, and their password if that is missing. */
 int volume_disk_prepare_repositories(const struct volume_disk *disk);
 /** Calls @found for each volume, and stops at its first error. */
