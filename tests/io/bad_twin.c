@@ -20,7 +20,9 @@
 
 #include "base/util.h"
 
-enum { PAGE = 4096, BLOCK = 1 << 20, MAPPINGS = 2000 };
+#define PAGE ((size_t)getpagesize())
+
+enum { BLOCK = 1 << 20, MAPPINGS = 2000 };
 
 int __real_clone(int (*fn)(void *), void *stack, int flags, void *arg, ...);
 int __wrap_clone(int (*fn)(void *), void *stack, int flags, void *arg, ...);

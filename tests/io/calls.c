@@ -275,6 +275,7 @@ static void allowed(void)
 
 	expect("TCGETS2", syscall(SYS_ioctl, 0, _IOR('T', 0x2a, char[44]), terminal),
 	       ENOTTY);
+	expect("PR_SVE_SET_VL", syscall(SYS_prctl, 50, 0, 0, 0, 0), EINVAL);
 #ifndef __aarch64__
 	expect("PR_SVE_GET_VL", syscall(SYS_prctl, 51, 0, 0, 0, 0), EINVAL);
 #endif

@@ -24,13 +24,16 @@
 #include "base/cleanup.h"
 #include "base/format.h"
 #include "runner/files/image.h"
-#include "runner/pager/pager_proto.h"
+#include "runner/pager/pager.h"
 #include "../lib/fake_clock.h"
 #include "../lib/suite.h"
 
 #define SECRET "password=correct horse battery staple"
 
-enum { PAGE = 4096, PAGES = 1200, SIZE = PAGES * PAGE, FDS_MAX = 256 };
+#define PAGE ((size_t)getpagesize())
+#define SIZE (PAGES * PAGE)
+
+enum { PAGES = 1200, PAGE_MAX = 64 << 10, FDS_MAX = 256 };
 
 static struct {
 	struct jsl_runner__host host;
@@ -38,7 +41,7 @@ static struct {
 	struct jsl_runner__image_source source;
 	struct jsl_runner__image *image;
 	uint8_t *region;
-	uint8_t expected[SIZE];
+	uint8_t expected[PAGES * PAGE_MAX];
 	int n_fds; /* after the setup */
 
 	bool done;
@@ -95,7 +98,9 @@ static void fill_region(void)
 
 		if (i % 3 == 2)
 			continue;
-		ck_assert_int_eq(getrandom(page, PAGE / 2, 0), PAGE / 2);
+		for (size_t at = 0; at < PAGE; at += PAGER_PAGE)
+			ck_assert_int_eq(getrandom(page + at, PAGER_PAGE / 2, 0),
+					 PAGER_PAGE / 2);
 		strcpy((char *)page + 100, SECRET);
 		memcpy(t.region + i * PAGE, page, PAGE);
 	}
@@ -107,9 +112,8 @@ static bool set_up(void)
 	t.source.mem = open("/proc/self/mem", O_RDWR);
 	t.source.pagemap = open("/proc/self/pagemap", O_RDONLY);
 	t.source.maps = memfd_create("maps", 0);
-	if (t.source.pagemap < 0 || sysconf(_SC_PAGESIZE) != PAGE ||
-	    is_tmpfs("/var/tmp")) {
-		skip_test("images need pagemap, pages of 4 KB and /var/tmp on a disk");
+	if (t.source.pagemap < 0 || is_tmpfs("/var/tmp")) {
+		skip_test("images need pagemap, and /var/tmp on a disk");
 		return false;
 	}
 	ck_assert_ptr_nonnull(getenv("JSL_BUILD"));

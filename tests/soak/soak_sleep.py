@@ -7,19 +7,19 @@
 
 The census shows whether a deleted function leaves an image, a process or a descriptor.
 """
-import platform
 import threading
 import time
 from random import Random
 from typing import Any
 
 from fixture import expect, same
+from fixture.sleep import HAS_IMAGES
 from soak_cluster import PEERS, outages, wait_for
 from soak_functions import WITNESS, Caller, instances, is_calm_since
 from soak_http import ask, delete
 from soak_kind import Uses
 
-ASLEEP = 'sleeping' if platform.machine() == 'x86_64' else 'frozen'
+ASLEEP = 'sleeping' if HAS_IMAGES else 'frozen'
 
 
 def running_workers() -> dict[int, int]:

@@ -160,7 +160,7 @@ enum jsl_box_obstacle {
 
 /* Without jsl-twin.so, a hibernating instance is only frozen. */
 #ifndef JSL_HAS_TWIN
-#if defined(__x86_64__) && defined(__LP64__)
+#if (defined(__x86_64__) || defined(__aarch64__)) && defined(__LP64__)
 #define JSL_HAS_TWIN 1
 #else
 #define JSL_HAS_TWIN 0

@@ -79,7 +79,8 @@ enum {
 	X86_CET_STATUS = 0x3001, /* the loader asks for shadow stacks */
 	X86_SHSTK_STATUS = 0x5005,
 	NAME_MAPPINGS = 0x53564d41, /* PR_SET_VMA: names in /proc/self/maps */
-	SVE_GET_LENGTH = 51	    /* PR_SVE_GET_VL; other processors refuse it */
+	SVE_SET_LENGTH = 50,	    /* PR_SVE_SET_VL; other processors refuse it */
+	SVE_GET_LENGTH = 51	    /* PR_SVE_GET_VL */
 };
 
 /* TCGETS2. Its struct has this size, but conflicts with <termios.h>. */
@@ -93,6 +94,7 @@ static const struct box_condition conditions[] = {
 	{"prctl", 0, BOX_WHOLE, PR_GET_NAME, "names of threads"},
 	{"prctl", 0, BOX_WHOLE, NAME_MAPPINGS, "names of mappings"},
 	{"prctl", 0, BOX_WHOLE, SVE_GET_LENGTH, "arm64: the length of vectors"},
+	{"prctl", 0, BOX_WHOLE, SVE_SET_LENGTH, "arm64: JDK 25 sets it at each start"},
 	{"arch_prctl", 0, BOX_WHOLE, X86_SET_FS, "thread-local storage"},
 	{"arch_prctl", 0, BOX_WHOLE, X86_GET_FS, "thread-local storage"},
 	{"arch_prctl", 0, BOX_WHOLE, X86_CET_STATUS, "shadow stacks"},

@@ -258,8 +258,8 @@ static enum progress take_suspended(struct jsl_runner__sleep *s,
 	switch (m->obstacle) {
 	case JSL_BOX_OBSTACLE_NONE: break;
 	case JSL_BOX_OBSTACLE_NO_TWIN:
-		(void)fail(s, "the JVM cannot release its memory, which requires x86-64, "
-			      "a sandbox and jsl-twin.so");
+		(void)fail(s, "the JVM cannot release its memory, which requires x86-64 "
+			      "or arm64, a sandbox and jsl-twin.so");
 		return DONE;
 	case JSL_BOX_OBSTACLE_ACCESS:
 		(void)fail(s, "the worker cannot access the JVM's memory: %s",

@@ -23,8 +23,6 @@ static void set_up(void)
 	/* A core dump would put the key and unencrypted pages on the disk. */
 	if (prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) < 0)
 		pager_cannot("disable core dumps");
-	if (sysconf(_SC_PAGESIZE) != PAGER_PAGE)
-		pager_fail(-ENOTSUP, "the page size is not %d bytes", PAGER_PAGE);
 	signal(SIGXFSZ, SIG_IGN); /* so that a limit on file sizes is reported */
 }
 

@@ -9,6 +9,9 @@
  * update replaces what follows the base with chunks of the pages that differ from it. The
  * last record is always the index.
  *
+ * A page of an image always has PAGER_PAGE bytes. A larger page of the kernel counts as
+ * several, so that its empty or unchanged parts take no space.
+ *
  * The process serves one request, so no function returns an error: it calls pager_fail().
  */
 

@@ -92,8 +92,9 @@ static bool is_written(uint64_t entry)
 static bool visit_pages(const struct scan *s, const struct mapping *m)
 {
 	uint64_t entries[ENTRIES_PER_READ];
-	uint64_t first = m->range.start / PAGER_PAGE;
-	uint64_t end = first + m->range.length / PAGER_PAGE;
+	const size_t kernel_page = (size_t)getpagesize(); /* what an entry describes */
+	uint64_t first = m->range.start / kernel_page;
+	uint64_t end = first + m->range.length / kernel_page;
 	bool found = false;
 
 	for (uint64_t page = first; page < end; page += ENTRIES_PER_READ) {
@@ -101,11 +102,11 @@ static bool visit_pages(const struct scan *s, const struct mapping *m)
 
 		read_entries(page, n, entries);
 		for (size_t i = 0; i < n; i++) {
-			struct pager_run run = {.address = (page + i) * PAGER_PAGE,
+			struct pager_run run = {.address = (page + i) * kernel_page,
 						.anonymous = m->anonymous};
 
 			for (; i < n && is_written(entries[i]); i++)
-				run.n_pages++;
+				run.n_pages += kernel_page / PAGER_PAGE;
 			if (run.n_pages == 0)
 				continue;
 			s->fn(s->arg, run);

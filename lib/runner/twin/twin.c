@@ -46,11 +46,21 @@ EXPORTED void Java_jsl_agent_function_Hibernation_startTwin(void *env, void *typ
 /** Returns the result, or -errno. */
 IN_TWIN static long system_call(long number, uint64_t a, uint64_t b, uint64_t c)
 {
+#ifdef __aarch64__
+	register long x8 __asm__("x8") = number;
+	register uint64_t x0 __asm__("x0") = a;
+	register uint64_t x1 __asm__("x1") = b;
+	register uint64_t x2 __asm__("x2") = c;
+
+	__asm__ volatile("svc #0" : "+r"(x0) : "r"(x8), "r"(x1), "r"(x2) : "memory");
+	return (long)x0;
+#else
 	__asm__ volatile("syscall"
 			 : "+a"(number)
 			 : "D"(a), "S"(b), "d"(c)
 			 : "rcx", "r11", "memory");
 	return number;
+#endif
 }
 
 /** Errors need no report, because jsl-box measures what is left. */

@@ -2,12 +2,11 @@
 """Deploys and uses Dormouse.java, and finds its images."""
 
 import contextlib
-import platform
 from pathlib import Path
 from typing import Any
 
 from fixture import Client, Cluster, Node, same, skip, wait_for
-from fixture.sleep import instances, wait_for_state
+from fixture.sleep import HAS_IMAGES, instances, wait_for_state
 
 SOURCE = Path(__file__).with_name("Dormouse.java").read_text()
 HANDLER: dict[str, Any] = {"handler": "Dormouse"}
@@ -15,7 +14,7 @@ SERVER: dict[str, Any] = {"server": True, "health_path": "/health"}
 
 
 def require_images() -> None:
-    if platform.machine() != "x86_64":
+    if not HAS_IMAGES:
         skip("instances only freeze on this architecture")
 
 
