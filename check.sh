@@ -11,6 +11,7 @@ cd "$(dirname "$0")"
 CI_PARTS='style plain abi analyze sanitize system'
 FULL_PARTS='style plain abi dist analyze sanitize system long apps valgrind coverage'
 RELEASE_PARTS='style dist abi analyze distcheck packages sanitize system valgrind long apps mutants'
+RELEASE_PARTS+=' platforms'
 # A skipped check fails these parts in CI. The others have tests that a container cannot run.
 CI_STRICT_PARTS='style abi analyze system'
 # A third of clang's default, which halves the time of clang-tidy. The other modes use the default.
@@ -54,6 +55,7 @@ On Debian, the packages that are missing get installed. The parts:
   distcheck  the tarball builds, passes make check and installs (only --release)
   packages   Debian packages: build, lintian, installation, upgrade (only --release)
   mutants    the tests notice the removal of each safety rule (only --release)
+  platforms  the packages on Debian's kernels and on arm64, in QEMU (only --release)
 END
 }
 

@@ -59,7 +59,7 @@ check-local: test-programs
 	@$(MAKE) $(AM_MAKEFLAGS) run-tests
 simulators: $(sim_tests)
 check-long:
-	@$(MAKE) check TESTS=tag:-check,-style
+	@$(MAKE) check TESTS=tag:-check,-style,-platforms
 check-sanitize:
 	@$(MAKE) check TESTS='tag:check,-plain tag:ci,-plain'
 check-system:

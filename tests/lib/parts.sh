@@ -18,7 +18,7 @@ choose_tests() {
 		[ "${CHECK_MODE:-}" != --ci ] || selection+=(--without tag:smoke)
 		;;
 	system) selection=('tag:ci,plain') ;;
-	style | long-*) selection=("tag:$1") ;;
+	style | platforms | long-*) selection=("tag:$1") ;;
 	esac
 }
 
@@ -77,7 +77,7 @@ part() {
 	tree=$(tree_of "$1")
 	choose_tests "$@"
 	case $1 in
-	style | analyze) configure_tree "$tree" --enable-werror ;;
+	style | analyze | platforms) configure_tree "$tree" --enable-werror ;;
 	sanitize)
 		build "$tree" --enable-werror --enable-sanitize=address,undefined CC=clang CFLAGS='-g -O1'
 		;;
@@ -100,6 +100,7 @@ part() {
 		lintian --allow-root --fail-on error "$tree"/deb/*.changes
 		make -s -C "$tree" check-deb
 		;;
+	platforms) make -s -C "$tree" run-tests TESTS="${selection[*]}" ;;
 	apps) make -s -C "$tree" check-apps ;;
 	dist) make -s -C "$tree" dist-same ;;
 	*) make -s -C "$tree" "$1" ;;

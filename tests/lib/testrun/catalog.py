@@ -13,7 +13,7 @@ from .needs import NEEDS
 SHARDS = [f"long-{name}" for name in (
     "apps", "cluster", "console", "functions", "machine", "models", "quiet", "runner", "soak",
     "upgrades", "volumes")]
-TIERS = ["check", "ci", "style", *SHARDS]
+TIERS = ["check", "ci", "style", "platforms", *SHARDS]
 TAGS = [*TIERS, "alone", "plain", "smoke"]
 NO_TEST = "none"
 
@@ -37,6 +37,10 @@ class Test:
     @property
     def is_script(self) -> bool:
         return self.name not in self.programs
+
+    @property
+    def limit_s(self) -> float:
+        return float(os.environ.get("TEST_LIMIT_S", 10800 if "platforms" in self.tags else 1800))
 
 
 def require_known(place: str, kind: str, words: Iterable[str], known: Iterable[str]) -> None:

@@ -58,7 +58,7 @@ class Scheduler:
         program = (self.source if test.is_script else Path.cwd()) / test.name
         receiver, sender = multiprocessing.Pipe(duplex=False)
         supervisor = multiprocessing.get_context("fork").Process(
-            target=lambda: sender.send(supervise(program, log)))
+            target=lambda: sender.send(supervise(program, log, test.limit_s)))
         supervisor.start()
         sender.close()
         self.running[receiver] = test, supervisor

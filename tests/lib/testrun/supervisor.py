@@ -19,7 +19,6 @@ from pathlib import Path
 
 from fixture.process import SANITIZER_REPORT, read_proc, with_descendants
 
-LIMIT_S = float(os.environ.get("TEST_LIMIT_S", 1800))
 # The sandboxes of a killed node, and a test that got SIGTERM, have this time to exit.
 GRACE_S = float(os.environ.get("TEST_GRACE_S", 20))
 SKIP_STATUS = 77
@@ -69,9 +68,9 @@ class Processes:
                 return False
         return True
 
-    def wait_for_test(self) -> int | None:
+    def wait_for_test(self, limit_s: float) -> int | None:
         """Returns its exit status, or None if it had to be stopped."""
-        if self.wait(self.test_has_exited, LIMIT_S, *STOP_SIGNALS):
+        if self.wait(self.test_has_exited, limit_s, *STOP_SIGNALS):
             return self.test.returncode
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.test.pid, signal.SIGTERM)
@@ -100,9 +99,9 @@ def reporting_to(directory: Path) -> dict[str, str]:
     return environment
 
 
-def judge(status: int | None, output: str, leftovers: list[str]) -> tuple[str, str]:
+def judge(status: int | None, output: str, leftovers: list[str], limit_s: float) -> tuple[str, str]:
     if status is None:
-        return "FAIL", f"it was stopped; the time limit is {LIMIT_S:.0f} s"
+        return "FAIL", f"it was stopped; the time limit is {limit_s:.0f} s"
     if SANITIZER_REPORT.search(output):
         return "FAIL", "a sanitizer report"
     if status not in (0, SKIP_STATUS):
@@ -115,16 +114,16 @@ def judge(status: int | None, output: str, leftovers: list[str]) -> tuple[str, s
     return "PASS", ""
 
 
-def supervise(program: Path, log: Path) -> Outcome:
+def supervise(program: Path, log: Path, limit_s: float) -> Outcome:
     """Call this in a new process. The log gets the output of the test, and then all findings."""
     began = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="jsl-reports.") as reports:
         processes = Processes(program, log, reporting_to(Path(reports)))
-        status = processes.wait_for_test()
+        status = processes.wait_for_test(limit_s)
         leftovers = processes.kill_leftovers()
         with log.open("ab") as output:
             output.writelines(b"\n" + report.read_bytes() for report in Path(reports).iterdir())
             output.writelines(f"\nFAILED: left behind: {line}\n".encode() for line in leftovers)
     times = os.times()
-    return Outcome(*judge(status, log.read_text(errors="replace"), leftovers),
+    return Outcome(*judge(status, log.read_text(errors="replace"), leftovers, limit_s),
                    time.monotonic() - began, times.children_user + times.children_system)
