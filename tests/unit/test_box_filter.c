@@ -53,7 +53,7 @@ static const struct {
 } choices[] = {
 	{"prlimit64", 0, 1, {0}},
 	{"socketpair", 0, 1, {AF_UNIX}},
-	{"prctl", 0, 4, {PR_SET_NAME, PR_GET_NAME, 0x53564d41, 51}},
+	{"prctl", 0, 5, {PR_SET_NAME, PR_GET_NAME, 0x53564d41, 50, 51}},
 	{"arch_prctl", 0, 4, {0x1002, 0x1003, 0x3001, 0x5005}},
 	{"fcntl", 1, 6, {F_DUPFD, F_DUPFD_CLOEXEC, F_GETFD, F_SETFD, F_GETFL, F_SETFL}},
 	{"ioctl", 1, 4, {FIONREAD, TCGETS, _IOR('T', 0x2a, char[44]), TIOCGWINSZ}},
