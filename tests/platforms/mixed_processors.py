@@ -13,7 +13,7 @@ from workloads import Jobs
 with booted(DEBIAN_12, ARM64) as guests:
     jobs = Jobs()
     for api in install_cluster(guests, voters=1):
-        eventually("both workers", lambda: api.ok("GET", "/about").json["nodes"],
-                   lambda nodes: sum(bool(node["slots"]) for node in nodes) == 2)
+        eventually("both workers", lambda: api.ok("GET", "/about"),
+                   lambda about: sum(bool(node["slots"]) for node in about.json["nodes"]) == 2)
         started = [jobs.start(api) for _ in range(4)]
         same("the processors", {"amd64", "aarch64"}, {jobs.finish(api, job) for job in started})

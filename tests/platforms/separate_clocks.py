@@ -20,8 +20,9 @@ PAUSE_S = 60
 
 
 def leader_other_than(api: Client, old: int | None = None) -> int:
-    return int(eventually("a leader", lambda: api.retry("GET", "/about").json["leader"],
-                          lambda leader: leader not in (None, old)))
+    about = eventually("a leader", lambda: api.retry("GET", "/about"),
+                       lambda response: response.json["leader"] not in (None, old))
+    return int(about.json["leader"])
 
 
 def await_progress() -> None:
@@ -63,7 +64,7 @@ def pause_leader(old: int) -> None:
 with booted(DEBIAN_12, DEBIAN_12, DEBIAN_12) as guests:
     clients = install_cluster(guests, voters=3)
     rows, jobs = Rows(Ledger(clients[0], "ledger", start_ms=600_000).release("only")), Jobs()
-    with repeating(*(partial(load.write, api) for load in (rows, jobs) for api in clients),
+    with repeating(*(partial(write, api) for write in (rows.write, jobs.write) for api in clients),
                    pause_s=2):
         await_progress()
         leader = leader_other_than(clients[0])
