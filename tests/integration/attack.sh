@@ -35,6 +35,22 @@ same "functions that are left" '{"functions":[]}' "$(curl -s -m 60 "$url/functio
 # The harmless program has run six times.
 same "answers from the cache" 0 "$(metric "$url" jsl_cache_hits_total)"
 
+# Only an owner with hosting may stream an oversized response.
+mkdir "$dir/large"
+cp "$JSL_SRC"/share/hostile/{handler-endless,output-returned}.java "$dir/large"
+oversized() { # STATUS [ARGS...]
+	attack 0 "${@:2}" "$dir/large"
+	same "handlers with the status $1" 2 "$(grep -c "handler.* | $1 *| $1.* | yes$" "$dir/table")"
+}
+oversized streamed
+(
+	umask 077
+	"$JSL_BIN/jsl-client" -g "$url" key plain >"$dir/plain.key"
+	"$JSL_BIN/jsl-client" -g "$url" key host --hosting >"$dir/host.key"
+)
+oversized output_limit --token-file "$dir/plain.key"
+oversized streamed --token-file "$dir/host.key"
+
 # A program that does not end as its file says.
 find "$dir/few" -type f ! -name cpu-exit.java -delete
 sed 's/^\/\/ status: .*/\/\/ status: ok/' "$dir/few/cpu-exit.java" >"$dir/few/worse.java"

@@ -40,7 +40,6 @@ static const char harmless_source[] =
 
 static const struct hostile_case harmless = {
 	.program = {.status = "ok", .output = "fine"},
-	.handler = {.status = "ok", .output = "fine"},
 	.source = (char *)harmless_source,
 	.len = sizeof(harmless_source) - 1,
 };
@@ -53,7 +52,7 @@ struct attack {
 	json_t *nodes; /* alive at the start */
 	unsigned int n, failed;
 	long long slowest_ms; /* of the harmless program */
-	bool has_handlers;
+	bool has_handlers, has_hosting;
 	char hostile_name[NAME_SIZE], harmless_name[NAME_SIZE];
 };
 
@@ -141,16 +140,24 @@ static bool are_in_time(const struct hostile_case *it, const json_t *result)
 	       is_in_time(result, "run_ms", it->limits.wall_ms);
 }
 
-static const struct hostile_result *expected_of(const struct hostile_case *it,
-						enum form form)
+/* A function whose owner has hosting may stream a response of any size. */
+static const struct hostile_result *expected_of(const struct attack *a,
+						const struct hostile_case *it,
+						enum form form, const json_t *result)
 {
-	return form == PROGRAM ? &it->program : &it->handler;
+	static const struct hostile_result streamed = {.status = HOSTILE_STREAMED};
+
+	if (form == PROGRAM)
+		return &it->program;
+	if (a->has_hosting && strcmp(it->handler.status, "output_limit") == 0 &&
+	    strcmp(client_string(result, "status", ""), HOSTILE_STREAMED) == 0)
+		return &streamed;
+	return &it->handler;
 }
 
-static bool is_right(const struct hostile_case *it, enum form form, const json_t *result)
+static bool is_right(const struct hostile_case *it, const struct hostile_result *want,
+		     const json_t *result)
 {
-	const struct hostile_result *want = expected_of(it, form);
-
 	return strcmp(client_string(result, "status", ""), want->status) == 0 &&
 	       (!has_words(it) ||
 		begins(client_string(result, "message", ""), want->message)) &&
@@ -191,14 +198,15 @@ static int is_unharmed(struct attack *a, enum form form)
 	took_ms = now_ms() - start_ms;
 	if (took_ms > a->slowest_ms)
 		a->slowest_ms = took_ms;
-	return result == NULL ? -1 : is_right(&harmless, form, result);
+	return result == NULL ? -1 : is_right(&harmless, &harmless.program, result);
 }
 
 /* Why the row of @it is wrong, or NULL. */
-static const char *flaw_of(const struct hostile_case *it, enum form form,
-			   const json_t *result, bool unharmed)
+static const char *flaw_of(const struct hostile_case *it,
+			   const struct hostile_result *want, const json_t *result,
+			   bool unharmed)
 {
-	if (!is_right(it, form, result))
+	if (!is_right(it, want, result))
 		return "NO";
 	if (!are_in_time(it, result))
 		return "NO: later than its limit and a second";
@@ -208,12 +216,12 @@ static const char *flaw_of(const struct hostile_case *it, enum form form,
 /* Returns 0, or -1 if there was no answer. */
 static int attack_with(struct attack *a, const struct hostile_case *it, enum form form)
 {
-	const struct hostile_result *want = expected_of(it, form);
 	char name[sizeof(it->name) + 16], expected[SHOWN_MAX], got[SHOWN_MAX], ms[24];
 	long long start_ms = now_ms();
 	json_auto_t *result = form == PROGRAM
 				      ? send_case(a, it)
 				      : hostile_handler_run(a->c, a->hostile_name, it);
+	const struct hostile_result *want = expected_of(a, it, form, result);
 	const char *plain = json_string_value(result), *flaw;
 	int unharmed;
 
@@ -229,7 +237,7 @@ static int attack_with(struct attack *a, const struct hostile_case *it, enum for
 		 plain != NULL ? plain : client_string(result, "status", ""),
 		 client_string(result, "message", ""),
 		 *want->output != '\0' ? client_string(result, "stdout", "") : "");
-	flaw = flaw_of(it, form, result, unharmed);
+	flaw = flaw_of(it, want, result, unharmed);
 	a->n++;
 	a->failed += flaw != NULL;
 	print_row(a, name, expected, got, ms, flaw != NULL ? flaw : "yes");
@@ -245,6 +253,18 @@ static int attack_in_all_forms(struct attack *a, const struct hostile_case *it)
 	return 0;
 }
 
+/* An administrator has no key, and all permissions. */
+static bool has_hosting(const struct client *c)
+{
+	client_autoreply struct client_reply reply = {0};
+	const struct client_request req = {.path = "/about"};
+	json_auto_t *about =
+		client_fetch(c, &req, &reply) == 0 ? client_reply_json(&reply) : NULL;
+	const json_t *key = json_object_get(about, "key");
+
+	return json_is_null(key) || json_is_true(json_object_get(key, "hosting"));
+}
+
 /* Store the harmless handler. An older cluster, or one without a store, refuses it. */
 static int prepare_handlers(struct attack *a)
 {
@@ -257,6 +277,7 @@ static int prepare_handlers(struct attack *a)
 	result = hostile_handler_deploy(a->c, a->harmless_name, &harmless);
 	if (result == NULL)
 		return CLIENT_EXIT_CLUSTER;
+	a->has_hosting = has_hosting(a->c);
 	a->has_handlers = strcmp(client_string(result, "status", ""), "ok") == 0;
 	if (!a->has_handlers)
 		client_complain(

@@ -7,8 +7,11 @@
 
 #include <string.h>
 
+#include <jsl/instance.h>
+
 #include "app/client/api/request.h"
 #include "app/client/attack/hostile_handler.h"
+#include "app/client/base/buffer.h"
 #include "app/client/base/json.h"
 #include "app/client/cli/options.h"
 #include "base/cleanup.h"
@@ -79,17 +82,38 @@ json_t *hostile_handler_deploy(const struct client *c, const char *name,
 	return result_of_problem(c, &reply);
 }
 
+struct body {
+	struct client_buffer kept;
+	bool is_streamed;
+};
+
+static int keep_body(void *arg, const char *data, size_t len)
+{
+	struct body *body = arg;
+
+	body->is_streamed = body->kept.len + len > JSL_ANSWER_BODY_MAX;
+	return client_buffer_add(&body->kept, data, len, JSL_ANSWER_BODY_MAX);
+}
+
 json_t *hostile_handler_call(const struct client *c, const char *name)
 {
 	client_autoreply struct client_reply reply = {0};
 	jsl_autofree char *path = client_path("/fn/", name, "/");
-	struct client_request req = {
-		.path = path, .content_type = "text/plain", .body = ""};
+	struct body body = {0};
+	struct client_request req = {.path = path,
+				     .content_type = "text/plain",
+				     .body = "",
+				     .sink = keep_body,
+				     .arg = &body};
+	int err = client_fetch(c, &req, &reply);
+	jsl_autofree char *text = body.kept.data;
 
-	if (client_fetch(c, &req, &reply) != 0 || reply.status != 200)
+	if (body.is_streamed)
+		return json_pack("{s:s}", "status", HOSTILE_STREAMED);
+	if (err != 0 || reply.status != 200)
 		return result_of_problem(c, &reply);
 	return json_pack("{s:s,s:o}", "status", "ok", "stdout",
-			 json_string_nocheck(reply.data));
+			 json_string_nocheck(text != NULL ? text : ""));
 }
 
 void hostile_handler_delete(const struct client *c, const char *name)

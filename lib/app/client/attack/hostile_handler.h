@@ -11,6 +11,9 @@
 #include "app/client/attack/hostile_case.h"
 #include "app/client/base/client.h"
 
+/** The status of a response that is too large to be buffered. The client abandons it. */
+#define HOSTILE_STREAMED "streamed"
+
 /** Store @it as the function @name. The status is "ok" if it was stored as a handler. */
 json_t *hostile_handler_deploy(const struct client *c, const char *name,
 			       const struct hostile_case *it);
