@@ -587,7 +587,8 @@ START_TEST(many_new_or_dropped_pages_get_a_new_file)
 		return;
 	first = sleep_once();
 	for (size_t page = 2; page < PAGES; page += 3)
-		flip_byte(page * PAGE);
+		for (size_t at = 0; at < PAGE; at += PAGER_PAGE)
+			flip_byte(page * PAGE + at);
 	second = sleep_once();
 	ck_assert_mem_ne(first, second, 16);
 	drop_pages(0, PAGES / 4);
