@@ -329,8 +329,7 @@ static struct jsl_runner__vm *waiting_vm(struct fixture *f)
 
 /**
  * Lower the group's limit, so that the kernel acts before jsl-box. It is a little above
- * what a JVM uses, because each further page costs a user-mode kernel 0.2 ms
- * (cgroup_v2.sh).
+ * what a JVM uses, because filling more memory takes long in an emulated machine.
  */
 static void narrow(const struct jsl_runner__cgroups *g, uint32_t number)
 {

@@ -44,7 +44,6 @@ NEEDS: dict[str, dict[str, str]] = {
     "tar": {"bzip2": "bzip2", "libarchive-tools": "bsdtar", "xz-utils": "xz", "zstd": "zstd"},
     "tomcat": {"libjakarta-annotation-api-java": f"{JARS}/jakarta-annotation-api.jar",
                "libtomcat10-embed-java": f"{JARS}/tomcat10-embed-core.jar"},
-    "uml": {"user-mode-linux": "linux.uml"},
     "xfs": {"xfsprogs": "mkfs.xfs"},
 }
 
