@@ -95,8 +95,8 @@ doc:
 	@echo 'made %D%/html/index.html'
 # Every view of the web console, and the picture in its guide.
 screenshots: all
-	@$(test_env) $(srcdir)/tests/integration/page/screenshots.sh $(abs_top_builddir)/%D%/screenshots \
-		$(abs_top_srcdir)/%D%/guides/console.png
+	@$(test_env) $(srcdir)/tests/integration/page/screenshots.sh $(abs_top_builddir)/%D%/screenshots
+	@$(test_env) $(srcdir)/tests/apps/readme.py $(abs_top_srcdir)/%D%/guides/console.png
 mostlyclean-local:
 	rm -rf %D%/html %D%/screenshots
 .PHONY: doc screenshots

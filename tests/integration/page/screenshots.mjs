@@ -6,7 +6,7 @@ import {
 } from "./driver.mjs";
 import { SERVER } from "./function_sources.mjs";
 
-const [folder, picture] = process.argv.slice(2);
+const [folder] = process.argv.slice(2);
 
 const handler = greeting => `import com.sun.net.httpserver.*;
 
@@ -114,7 +114,6 @@ for (const width of WIDTHS) {
 	const page = await open(OPEN_URL, { width });
 	await run(page, "Done");
 	await sees(page, "#state", /^(\d+) of \1 /);
-	if (width === WIDTHS[0]) await page.screenshot({ path: picture });
 	for (const view of VIEWS) {
 		await visit(page, view);
 		await shoot(page, view);
