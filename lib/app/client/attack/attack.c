@@ -256,10 +256,7 @@ static int attack_in_all_forms(struct attack *a, const struct hostile_case *it)
 /* An administrator has no key, and all permissions. */
 static bool has_hosting(const struct client *c)
 {
-	client_autoreply struct client_reply reply = {0};
-	const struct client_request req = {.path = "/about"};
-	json_auto_t *about =
-		client_fetch(c, &req, &reply) == 0 ? client_reply_json(&reply) : NULL;
+	json_auto_t *about = client_try_get(c, "/about");
 	const json_t *key = json_object_get(about, "key");
 
 	return json_is_null(key) || json_is_true(json_object_get(key, "hosting"));
