@@ -15,7 +15,8 @@ sim_tests = $(filter tests/sim/%,$(c_tests))
 script_folders = examples tests/* tests/integration/* tests/lib/* tools/*
 EXTRA_DIST += $(wildcard $(foreach type,java mjs pml py sh,$(script_folders:%=$(srcdir)/%/*.$(type))))
 EXTRA_DIST += $(patsubst %/pom.xml,%,$(wildcard $(srcdir)/tests/apps/*/pom.xml)) tests/apps/lambdas
-EXTRA_DIST += tests/lib/skip.h tests/timers.txt tools/tree/checkstyle.xml tools/tree/javascript
+EXTRA_DIST += tests/lib/skip.h tests/sim/mutants.txt tests/timers.txt
+EXTRA_DIST += tools/tree/checkstyle.xml tools/tree/javascript
 fake_clock = tests/lib/fake_clock.c tests/lib/fake_clock.h
 fake_agent = tests/lib/fake_agent.c tests/lib/fake_agent.h
 include $(srcdir)/tests/kubernetes/Makefile.inc

@@ -110,6 +110,6 @@ build_mutant() {
 		parts+=("$object")
 	done
 	# shellcheck disable=SC2046,SC2086
-	run_cc "${flags[@]}" "-DJSL_WITHOUT=JSL_RULE_$2" -o "$3" "${parts[@]}" -lm \
+	run_cc "${flags[@]}" "-DJSL_WITHOUT=\"$2\"" -o "$3" "${parts[@]}" -lm \
 		$(pkg-config --libs $libraries)
 }
