@@ -6,6 +6,9 @@ noinst_LTLIBRARIES += %D%/libjsl-internal.la
 %C%_libjsl_internal_la_SOURCES =
 
 include $(srcdir)/lib/base/Makefile.inc
+include $(srcdir)/lib/text/Makefile.inc
+include $(srcdir)/lib/spec/Makefile.inc
+include $(srcdir)/lib/protocol/Makefile.inc
 include $(srcdir)/lib/legacy/Makefile.inc
 include $(srcdir)/lib/election/Makefile.inc
 include $(srcdir)/lib/gossip/Makefile.inc

@@ -22,10 +22,10 @@
 #include <jsl/queue.h>
 #include <jsl/service.h>
 
-#include "base/reconfig.h"
-#include "base/stamp.h"
-#include "base/voter_list.h"
 #include "journal/journal.h"
+#include "protocol/reconfig.h"
+#include "protocol/stamp.h"
+#include "protocol/voter_list.h"
 
 struct jsl_cluster;
 

@@ -16,7 +16,7 @@
 #include <jsl/gossip.h>
 #include <jsl/node.h>
 
-#include "base/stamp.h"
+#include "protocol/stamp.h"
 
 #define JSL_CLUSTER_APP_META_MAX 256
 

@@ -8,7 +8,7 @@
  * requests on JSL_CLUSTER_LINK_LOCAL.
  */
 
-#include "base/pending.h"
+#include "protocol/pending.h"
 
 struct jsl_cluster;
 

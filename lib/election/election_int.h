@@ -21,7 +21,7 @@
 #include <jsl/election.h>
 
 #include "base/rng.h"
-#include "base/voter_list.h"
+#include "protocol/voter_list.h"
 
 /* The leader remembers the send times of so many heartbeats. It ignores acks of older
  * ones. */

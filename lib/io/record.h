@@ -20,8 +20,8 @@
 
 #include <jsl/election.h>
 
-#include "base/voter_list.h"
 #include "io/record_slot.h"
+#include "protocol/voter_list.h"
 
 /* Bytes from a slot to its copy. */
 #define JSL_IO_RECORD_COPY (2 * JSL_IO_RECORD_SLOT)

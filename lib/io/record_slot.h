@@ -10,8 +10,8 @@
 
 #include <jsl/election.h>
 
-#include "base/voter_list.h"
 #include "journal/journal.h"
+#include "protocol/voter_list.h"
 
 /* Bytes of a slot: one disk block, so that an interrupted write damages one slot only. */
 #define JSL_IO_RECORD_SLOT 4096

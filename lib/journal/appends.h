@@ -13,8 +13,8 @@
  * L17: A voter refuses new appends while limits.uncommitted bytes of them wait.
  */
 
-#include "base/pending.h"
 #include "journal/journal.h"
+#include "protocol/pending.h"
 
 struct jsl_journal__appends {
 	struct jsl_pending_queue queue; /* in the order of the numbers */

@@ -44,8 +44,8 @@
 #include <jsl/election.h>
 #include <jsl/voters.h>
 
-#include "base/op.h"
-#include "base/voter_list.h"
+#include "protocol/op.h"
+#include "protocol/voter_list.h"
 
 struct jsl_journal;
 

@@ -21,8 +21,8 @@
 
 #include "base/list.h"
 #include "base/map.h"
-#include "base/op.h"
 #include "journal/journal.h"
+#include "protocol/op.h"
 
 /* All voters need the same number of callers, so it is a part of the format. */
 #define JSL_RESULTS_CALLERS_MAX 8192

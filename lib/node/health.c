@@ -10,10 +10,10 @@
 
 #include <jsl/err.h>
 
-#include "base/advice.h"
 #include "base/log.h"
 #include "election/election_int.h"
 #include "node/node_int.h"
+#include "protocol/advice.h"
 
 #define WAIT_US	  UINT64_C(5000000)   /* an election or a restart takes less */
 #define RARELY_US UINT64_C(600000000) /* between two lines */

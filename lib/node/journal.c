@@ -17,7 +17,7 @@
 #include <jsl/err.h>
 #include <jsl/journal.h>
 
-#include "base/advice.h"
+#include "protocol/advice.h"
 #include "base/blob.h"
 #include "base/log.h"
 #include "cluster/setters.h"

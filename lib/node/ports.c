@@ -9,10 +9,10 @@
 
 #include <jsl/err.h>
 
-#include "base/reach.h"
 #include "cluster/meta.h"
 #include "cluster/setters.h"
 #include "node/node_int.h"
+#include "spec/reach.h"
 
 int jsl_node_announce(struct jsl_node *n, const struct jsl_addr *addr)
 {

@@ -14,10 +14,10 @@
 #include <stdlib.h>
 
 #include "base/list.h"
-#include "base/pending.h"
 #include "base/rule.h"
 #include "base/sized.h"
 #include "base/util.h"
+#include "protocol/pending.h"
 #include "queue/queue_int.h"
 
 /* Most jobs that are remembered because they were cancelled without a leader. */

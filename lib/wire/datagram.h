@@ -15,7 +15,7 @@
 #include <jsl/election.h>
 #include <jsl/gossip.h>
 
-#include "base/stamp.h"
+#include "protocol/stamp.h"
 
 /*
  * The versions of datagrams and frames that this node understands. Connections agree on a

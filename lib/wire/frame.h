@@ -14,8 +14,8 @@
 #include <jsl/job.h>
 #include <jsl/queue.h>
 
-#include "base/reconfig.h"
 #include "journal/journal.h"
+#include "protocol/reconfig.h"
 #include "request/message.h"
 #include "wire/datagram.h"
 

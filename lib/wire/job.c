@@ -12,12 +12,12 @@
 #include <jsl/job.h>
 
 #include "base/cleanup.h"
-#include "base/output_file.h"
-#include "base/run_numbers.h"
 #include "base/sized.h"
-#include "base/spec.h"
 #include "job.pb-c.h"
 #include "legacy/spec.h"
+#include "spec/output_file.h"
+#include "spec/run_numbers.h"
+#include "spec/spec.h"
 #include "wire/wire_int.h"
 
 /* The memory for a decoded spec, beside its bytes. */

@@ -11,8 +11,8 @@
 #include <string.h>
 
 #include "base/cleanup.h"
-#include "base/destination.h"
 #include "fuzz.h"
+#include "spec/destination.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

@@ -12,7 +12,7 @@
 
 #include "base/cleanup.h"
 #include "fuzz.h"
-#include "base/encoding.h"
+#include "text/encoding.h"
 #include "base/utf8.h"
 
 static bool is_utf8(struct jsl_bytes text)

@@ -6,8 +6,8 @@
 
 #include <string.h>
 
-#include "base/voter_list.h"
 #include "fuzz.h"
+#include "protocol/voter_list.h"
 
 #define HEAD	  48
 #define VOTER_LEN 32

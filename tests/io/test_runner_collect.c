@@ -7,10 +7,10 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "base/output_file.h"
 #include "base/util.h"
 #include "processes.h"
 #include "runner/runner_int.h"
+#include "spec/output_file.h"
 
 #define PROGRAM(body)	  "import java.io.*; import java.nio.file.*;" MAIN(body)
 #define WRITE(name, text) "Files.writeString(Path.of(\"" name "\"), \"" text "\");"

@@ -18,7 +18,7 @@
 #include "app/transfer/send.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
-#include "base/output_file.h"
+#include "spec/output_file.h"
 #include "transfer_world.h"
 
 #define PART  ((size_t)JSL_TRANSFER_PART_BYTES)

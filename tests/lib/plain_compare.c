@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/letter_case.h"
 #include "base/rng.h"
 #include "base/util.h"
 #include "plain_compare.h"
+#include "text/letter_case.h"
 
 #define NUMBER_MAX 400 /* characters; printf's %f of the largest double fits */
 

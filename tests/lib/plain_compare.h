@@ -4,7 +4,7 @@
 
 /* Checks jsl_compare() against its plain definition, and against itself in pieces. */
 
-#include "base/compare.h"
+#include "text/compare.h"
 
 /**
  * True if jsl_compare(), the definition and jsl_compare_step() all give the same verdict

@@ -14,48 +14,48 @@ world_sources() {
 
 # store_sources: the store and its simulated cluster. JSL_BUILD has the generated messages.
 store_sources() {
-	echo "$src"/lib/{base,cluster,election,gossip,journal,queue,wire}/*.c "$src"/lib/legacy/spec.c
+	echo "$src"/lib/{cluster,election,gossip,journal,queue,wire}/*.c "$src"/lib/legacy/spec.c
 	echo "$src"/lib/app/{files,store,store/*}/*.c "$src"/tests/sim/store/sim_*.c
 	echo "${JSL_BUILD:-.}"/proto/{*.pb-c.c,fields.gen.c}
 }
 
-# sources SIMULATOR: the files that it is made of
-sources() {
+# own_sources SIMULATOR: its files, without the lowest layers
+own_sources() {
 	case $1 in
 	election) echo "$src"/lib/election/*.c "$src"/tests/sim/{election_*,options}.c ;;
-	voters) sources election | sed 's/test_sim_election/test_sim_voters/' && return ;;
+	voters) own_sources election | sed 's/test_sim_election/test_sim_voters/' && return ;;
 	queue) echo "$src"/lib/queue/*.c "$src"/tests/sim/sim_queue*.c ;;
-	needs) echo "$src"/lib/{base,queue}/*.c "$src"/tests/unit/test_queue_needs.c && return ;;
+	needs) echo "$src"/lib/queue/*.c "$src"/tests/unit/test_queue_needs.c && return ;;
 	request) echo "$src"/lib/request/*.c "$src"/tests/{lib/stream_ends,sim/{request_*,options}}.c ;;
 	journal) echo "$src"/lib/journal/*.c "$src"/tests/sim/{journal_*,options}.c ;;
-	files) echo "$src"/lib/{base,journal}/*.c "$src"/tests/unit/test_journal_files.c && return ;;
+	files) echo "$src"/lib/journal/*.c "$src"/tests/unit/test_journal_files.c && return ;;
 	disk)
-		echo "$src"/lib/{base,journal}/*.c "$src"/tests/io/test_journal_disk.c
+		echo "$src"/lib/journal/*.c "$src"/tests/io/test_journal_disk.c
 		echo "$src"/lib/io/{damaged,file,lock,random,sock,writer}.c
 		echo "$src"/lib/io/journal_{create,disk,note,start}.c
 		return
 		;;
 	record)
-		echo "$src"/lib/{base,journal}/*.c "$src"/tests/io/test_record.c
+		echo "$src"/lib/journal/*.c "$src"/tests/io/test_record.c
 		echo "$src"/lib/io/{file,hash,lock,record,record_slot}.c
 		return
 		;;
 	gossip) echo "$src"/lib/gossip/*.c "$src"/tests/sim/gossip_*.c ;;
 	cluster) world_sources && echo "$src"/tests/sim/{cluster_stories,faults}.c ;;
 	functions)
-		echo "$src"/lib/{base/*,app/functions/{model/placement,pool/*/*,router/*},request/stream}.c
+		echo "$src"/lib/{app/functions/{model/placement,pool/*/*,router/*},request/stream}.c
 		echo "$src"/tests/sim/{functions/*,options}.c
 		return
 		;;
 	volumes)
-		echo "$src"/lib/{base/*,app/{functions/pool/*/*,store/model/rollout,volumes/*}}.c
+		echo "$src"/lib/app/{functions/pool/*/*,store/model/rollout,volumes/*}.c
 		echo "$src"/tests/sim/{volumes/*,options}.c
 		return
 		;;
-	volume_trials) echo "$src"/lib/{base,app/volumes}/*.c "$src/tests/unit/test_$1.c" && return ;;
-	pool*) echo "$src"/lib/{base/*,app/functions/pool/*/*}.c "$src/tests/unit/test_$1.c" && return ;;
+	volume_trials) echo "$src"/lib/app/volumes/*.c "$src/tests/unit/test_$1.c" && return ;;
+	pool*) echo "$src"/lib/app/functions/pool/*/*.c "$src/tests/unit/test_$1.c" && return ;;
 	router*)
-		echo "$src"/lib/{base/*,app/functions/{model/placement,router/*},request/stream}.c
+		echo "$src"/lib/{app/functions/{model/placement,router/*},request/stream}.c
 		echo "$src/tests/unit/test_$1.c"
 		return
 		;;
@@ -71,7 +71,13 @@ sources() {
 		;;
 	store_*) store_sources && echo "$src/tests/unit/test_$1.c" && return ;;
 	esac
-	echo "$src"/lib/base/*.c "$src/tests/sim/test_sim_$1.c"
+	echo "$src/tests/sim/test_sim_$1.c"
+}
+
+# sources SIMULATOR: the files that it is made of
+sources() {
+	echo "$src"/lib/{base,protocol,spec,text}/*.c
+	own_sources "$1"
 }
 
 libraries="check libcrypto libevent_core libprotobuf-c"

@@ -23,7 +23,7 @@
 #include <jsl/election.h>
 
 #include "base/rng.h"
-#include "base/voter_list.h"
+#include "protocol/voter_list.h"
 
 #define WORLD_VOTERS_MAX 7
 #define WORLD_NODES_MAX	 10

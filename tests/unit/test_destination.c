@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "base/destination.h"
+#include "spec/destination.h"
 #include "../lib/suite.h"
 
 #define TEN	"abcdefghij"

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/encoding.h"
+#include "text/encoding.h"
 #include "base/util.h"
 #include "../lib/suite.h"
 

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "base/jvm_options.h"
+#include "spec/jvm_options.h"
 #include "base/util.h"
 #include "../lib/suite.h"
 

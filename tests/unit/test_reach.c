@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/reach.h"
+#include "spec/reach.h"
 #include "../lib/suite.h"
 
 /* Both ends of each range, and their neighbours. */

@@ -10,7 +10,7 @@
 #include "app/gateway/jobs/text.h"
 #include "app/gateway/render/json.h"
 #include "base/cleanup.h"
-#include "base/run_numbers.h"
+#include "spec/run_numbers.h"
 #include "base/utf8.h"
 #include "base/util.h"
 #include "../lib/suite.h"

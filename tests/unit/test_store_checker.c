@@ -6,7 +6,7 @@
 
 #include "../sim/store/steps.h"
 
-#include "base/spec.h"
+#include "spec/spec.h"
 
 /* One case, and the program's source as the checker. */
 static struct sim_draft *checked(const char *input)

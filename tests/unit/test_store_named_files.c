@@ -8,7 +8,7 @@
 
 #include "app/store/leader/store_int.h"
 #include "app/store/state/payload.h"
-#include "base/jar_pack.h"
+#include "spec/jar_pack.h"
 
 #define GATEWAY (&sim.nodes[PEERS])
 #define IDLE_MS 150000 /* after this time, a file that nothing uses is unlisted */

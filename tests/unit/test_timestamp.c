@@ -4,7 +4,7 @@
 #include "config.h"
 
 #include "../lib/suite.h"
-#include "base/timestamp.h"
+#include "text/timestamp.h"
 
 #define NOW_US UINT64_C(1767225600000000) /* the start of 2026 */
 

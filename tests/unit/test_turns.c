@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "base/turns.h"
+#include "spec/turns.h"
 #include "base/util.h"
 #include "../lib/suite.h"
 

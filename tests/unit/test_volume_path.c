@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "base/volume_path.h"
+#include "spec/volume_path.h"
 #include "../lib/suite.h"
 
 START_TEST(accepts_what_users_write)

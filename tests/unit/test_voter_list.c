@@ -8,7 +8,7 @@
 
 #include <jsl/err.h>
 
-#include "base/voter_list.h"
+#include "protocol/voter_list.h"
 #include "../lib/suite.h"
 
 static struct jsl_voter_list configured(void)

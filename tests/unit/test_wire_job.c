@@ -7,7 +7,7 @@
 #include <jsl/err.h>
 #include <jsl/job.h>
 
-#include "base/run_numbers.h"
+#include "spec/run_numbers.h"
 #include "job.pb-c.h"
 #include "wire/wire_int.h"
 #include "../lib/suite.h"

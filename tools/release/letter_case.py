@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Prints the table of lib/base/letter_case.c for the Unicode version of this Python.
+"""Prints the table of lib/text/letter_case.c for the Unicode version of this Python.
 
 A new table can change verdicts, so NEWS must name it.
 """

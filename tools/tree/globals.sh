@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: check plain
-# lib/base, the cores and lib/cluster have no writable globals. So two nodes in one process share
-# nothing, and a simulation can be replayed.
+# lib/cluster, the cores and the layers below them have no writable globals. So two nodes in one
+# process share nothing, and a simulation can be replayed.
 . "$(dirname "$0")/tree.sh"
 
 : "${JSL_BUILD:?set by make check: the top of the build tree}"
@@ -11,7 +11,7 @@ if grep -q '^JSL_SANITIZE = .*-fsanitize' "$JSL_BUILD/Makefile"; then
 fi
 
 objects=0
-for folder in base election gossip queue journal cluster app/store; do
+for folder in base text spec protocol election gossip queue journal cluster app/store; do
 	for object in "$JSL_BUILD/lib/$folder"/.libs/*.o "$JSL_BUILD/lib/$folder"/*/.libs/*.o; do
 		[ -f "$object" ] || continue
 		objects=$((objects + 1))

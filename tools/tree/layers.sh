@@ -11,38 +11,41 @@
 cat >"$tmp/table" <<'TABLE'
 include/jsl          |                                             | libc
 lib/base             |                                             | libc
+lib/text             | base                                        | libc
+lib/spec             | base                                        | libc
+lib/protocol         | base                                        | libc
 lib/legacy           | base                                        | libc protobuf
-lib/election         | base                                        | pure
+lib/election         | base protocol                               | pure
 lib/gossip           | base                                        | pure
-lib/queue            | base                                        | pure
-lib/journal          | base                                        | pure
+lib/queue            | base protocol                               | pure
+lib/journal          | base protocol                               | pure
 lib/request          | base                                        | pure
-lib/cluster          | base election gossip journal queue          | pure
-lib/wire             | base legacy journal request                 | libc protobuf openssl
+lib/cluster          | base protocol election gossip journal queue | pure
+lib/wire             | base spec protocol legacy journal request   | libc protobuf openssl
 lib/io/writer        | base io                                     | libc
-lib/io               | base journal request                        | libc event openssl
-lib/runner/box       | base                                        | libc seccomp
+lib/io               | base protocol journal request               | libc event openssl
+lib/runner/box       | base spec                                   | libc seccomp
 lib/runner/twin      | runner/box                                  | libc
 lib/runner/pager     | base                                        | libc openssl lz4
-lib/runner/volume/helper | base                                    | libc archive jansson zlib zstd
-lib/runner           | base request io runner                      | libc event
-lib/node             | base legacy election gossip request journal cluster wire io | libc event openssl
+lib/runner/volume/helper | base text                                   | libc archive jansson zlib zstd
+lib/runner           | base text spec request io runner            | libc event
+lib/node             | base spec protocol legacy election gossip request journal cluster wire io | libc event openssl
 lib/app/files        | base                                        | pure protobuf
-lib/app/store        | base files                                  | pure protobuf
+lib/app/store        | base text spec files                        | pure protobuf
 lib/app/store/backup | base store/model                            | libc openssl
 lib/app/functions    | base store/model                            | pure protobuf
 lib/app/volumes      | base                                        | pure
 lib/app/disk         | base                                        | libc event openssl
-lib/app/logs         | base store/model disk                       | libc event protobuf
+lib/app/logs         | base text store/model disk                  | libc event protobuf
 lib/app/transfer/core | base store/model                           | pure
 lib/app/transfer     | base files disk transfer                    | libc event openssl
-lib/app/sheet        | base                                        | libc openssl
-lib/app/http         | base                                        | libc event openssl
-lib/app/daemon       | base files store http                       | libc event
-lib/app/peer         | base files store functions volumes disk logs transfer http daemon | libc event protobuf
+lib/app/sheet        | base text                                   | libc openssl
+lib/app/http         | base text                                   | libc event openssl
+lib/app/daemon       | base text spec protocol files store http    | libc event
+lib/app/peer         | base spec files store functions volumes disk logs transfer http daemon | libc event protobuf
 lib/app/gateway/history | base                                     | pure
-lib/app/gateway      | base store functions disk logs transfer sheet http daemon peer gateway | libc event jansson openssl zlib
-lib/app/client       | base store/backup sheet                     | libc jansson curl openssl
+lib/app/gateway      | base text spec store functions disk logs transfer sheet http daemon peer gateway | libc event jansson openssl zlib
+lib/app/client       | base text spec store/backup sheet           | libc jansson curl openssl
 bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event
 TABLE

@@ -23,8 +23,8 @@
 #include "app/client/project/resolve.h"
 #include "app/sheet/sheet.h"
 #include "base/cleanup.h"
-#include "base/nearest.h"
 #include "base/util.h"
+#include "text/nearest.h"
 
 #define ANY	SIZE_MAX
 #define READS	(CLIENT_JSON | CLIENT_RETRY)

@@ -119,7 +119,7 @@ struct jsl_conf {
 		uint32_t memory_mb;  /* 0: a quarter of the machine's memory */
 		uint32_t reserve_mb; /* 0: as much as memory_mb */
 		bool native;
-		struct jsl_conf_list network; /* see base/destination.h */
+		struct jsl_conf_list network; /* see spec/destination.h */
 		struct jsl_application_conf applications;
 		uint32_t inodes;	     /* of an application */
 		uint32_t log_mb, key_log_mb; /* of files: in total, and for one owner */

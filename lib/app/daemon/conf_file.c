@@ -22,8 +22,8 @@
 #include "app/daemon/conf_int.h"
 #include "app/http/http.h"
 #include "base/cleanup.h"
-#include "base/credential.h"
 #include "base/utf8.h"
+#include "text/credential.h"
 
 static_assert(JSL_NODE_SECRETS_MAX <= JSL_HTTP_TOKENS_MAX &&
 		      JSL_CONF_TOKEN_MAX <= JSL_HTTP_TOKEN_MAX,

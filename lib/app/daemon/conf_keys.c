@@ -16,8 +16,8 @@
 #include "app/daemon/conf_int.h"
 #include "app/http/call.h"
 #include "app/http/proxy.h"
-#include "base/destination.h"
 #include "base/util.h"
+#include "spec/destination.h"
 
 #define DAY_MS UINT64_C(86400000)
 

@@ -27,7 +27,7 @@
 
 #include "base/cleanup.h"
 #include "app/daemon/conf_int.h"
-#include "base/credential.h"
+#include "text/credential.h"
 #include "base/utf8.h"
 
 #define DEPTH_MAX 4

@@ -14,9 +14,9 @@
 #include <jsl/api.h>
 
 #include "app/daemon/options.h"
-#include "base/nearest.h"
 #include "base/utf8.h"
 #include "base/util.h"
+#include "text/nearest.h"
 
 #define MESSAGE_MAX 1024
 

@@ -13,8 +13,8 @@
 #include <string.h>
 
 #include "app/daemon/problems.h"
-#include "base/advice.h"
 #include "base/util.h"
+#include "protocol/advice.h"
 
 #define DETAIL_MAX 2048 /* bytes: some sentences, and three lists of all voters */
 

@@ -22,8 +22,8 @@
 #include "app/gateway/node.h"
 #include "app/peer/store.h"
 #include "base/cleanup.h"
-#include "base/destination.h"
 #include "base/util.h"
+#include "spec/destination.h"
 
 #define PEER_ID	     1
 #define GATEWAY_ID   2

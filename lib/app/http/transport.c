@@ -19,8 +19,8 @@
 
 #include "app/http/http_int.h"
 #include "base/cleanup.h"
-#include "base/credential.h"
 #include "base/util.h"
+#include "text/credential.h"
 
 #define VECTORS_MAX 16 /* for one write */
 #define RECORDS_MAX 16 /* of TLS at a time, so that other connections get their turn */

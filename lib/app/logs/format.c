@@ -6,9 +6,9 @@
 #include <stdlib.h>
 
 #include "app/logs/format.h"
-#include "base/timestamp.h"
 #include "base/utf8.h"
 #include "base/util.h"
+#include "text/timestamp.h"
 
 /* The characters with a short escape, and the letters of those escapes. */
 static const char escaped[] = "\"\\\n\r\t", letters[] = "\"\\nrt";

@@ -9,8 +9,8 @@
 
 #include "app/daemon/daemon.h"
 #include "app/peer/ports.h"
-#include "base/reach.h"
 #include "base/util.h"
+#include "spec/reach.h"
 
 static bool has_name(const struct jsl_conf_node *node, const char *host)
 {

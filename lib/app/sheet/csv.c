@@ -13,10 +13,10 @@
 
 #include "app/sheet/csv.h"
 #include "base/cleanup.h"
-#include "base/encoding.h"
-#include "base/line_ends.h"
 #include "base/utf8.h"
 #include "base/util.h"
+#include "text/encoding.h"
+#include "text/line_ends.h"
 
 #define SEPARATORS     "\t;," /* the first one wins a tie: names often have a comma */
 #define LEGACY	       "Windows-1252"

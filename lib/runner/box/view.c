@@ -32,7 +32,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "base/volume_path.h"
+#include "spec/volume_path.h"
 
 /* In the end VISIBLE covers /tmp, and hides the other two. */
 #define CHANGES "/tmp/changes"

@@ -26,7 +26,7 @@
 
 #include "base/cleanup.h"
 #include "base/util.h"
-#include "base/volume_path.h"
+#include "spec/volume_path.h"
 
 enum {
 	ALLOWANCE_BYTES = 16 << 20, /* that an instance may take from the reserve */

@@ -10,10 +10,10 @@
 
 #include <jsl/err.h>
 
-#include "base/output_file.h"
 #include "base/utf8.h"
 #include "runner/files/upload.h"
 #include "runner/host/host.h"
+#include "spec/output_file.h"
 
 struct put {
 	struct jsl_runner__upload *of;

@@ -14,7 +14,6 @@
 
 #include "base/cleanup.h"
 #include "base/log.h"
-#include "base/spec.h"
 #include "base/utf8.h"
 #include "base/util.h"
 #include "runner/files/spool.h"
@@ -22,6 +21,7 @@
 #include "runner/grading/judgement.h"
 #include "runner/job/program.h"
 #include "runner/job/spec.h"
+#include "spec/spec.h"
 
 #define INPUT	 "input"
 #define ANSWER	 "answer"

@@ -11,9 +11,9 @@
 #include <event2/buffer.h>
 #include <stdlib.h>
 
-#include "base/compare.h"
 #include "runner/grading/comparator.h"
 #include "runner/job/spec.h"
+#include "text/compare.h"
 
 enum { AHEAD_MAX = 1 << 16 }; /* bytes of stdout that wait for the file */
 

@@ -9,10 +9,10 @@
 
 #include "base/cleanup.h"
 #include "base/format.h"
-#include "base/jvm_options.h"
-#include "base/spec.h"
 #include "base/utf8.h"
 #include "runner/job/application.h"
+#include "spec/jvm_options.h"
+#include "spec/spec.h"
 
 #define OPERATOR "Its operator can add to jsl.conf: "
 

@@ -12,10 +12,10 @@
 #include "base/big_endian.h"
 #include "base/cleanup.h"
 #include "base/format.h"
-#include "base/spec.h"
 #include "base/util.h"
 #include "runner/job/application.h"
 #include "runner/job/layout.h"
+#include "spec/spec.h"
 
 enum {
 	PATH_BYTES_MAX = 1024, /* as for the name of an entry in ZipTree.java */

@@ -13,12 +13,12 @@
 #include <jsl/err.h>
 #include <jsl/instance.h>
 
-#include "base/spec.h"
 #include "base/util.h"
 #include "runner/job/application.h"
 #include "runner/job/junit.h"
 #include "runner/job/layout.h"
 #include "runner/job/spec.h"
+#include "spec/spec.h"
 
 static uint32_t lower(uint32_t asked, uint32_t configured, uint32_t floor)
 {

@@ -10,10 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/jvm_options.h"
 #include "base/util.h"
 #include "runner/box/box_proto.h"
 #include "runner/jvm/launch.h"
+#include "spec/jvm_options.h"
 
 #define STACK_OPTION "-Xss"
 

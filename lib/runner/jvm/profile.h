@@ -9,8 +9,8 @@
 
 #include <jsl/job.h>
 
-#include "base/volume_path.h"
 #include "runner/host/jdk.h"
+#include "spec/volume_path.h"
 
 struct jsl_runner__bundle;
 struct jsl_runner__files;

@@ -17,12 +17,12 @@
  */
 
 #include "base/list.h"
-#include "base/turns.h"
 #include "runner/host/host.h"
 #include "runner/jvm/profile.h"
 #include "runner/jvm/vm_exit.h"
 #include "runner/jvm/vm_frame.h"
 #include "runner/network/relay.h"
+#include "spec/turns.h"
 
 #define JSL_RUNNER__NO_DEADLINE UINT32_MAX
 

@@ -10,8 +10,8 @@
 #include <jsl/runner.h>
 
 #include "base/list.h"
-#include "base/reach.h"
 #include "io/resolve.h"
+#include "spec/reach.h"
 
 #define JSL_RUNNER__CHUNK_BYTES 65536 /* that a connection copies at a time */
 /* Hosts that are looked up at the same time; each has a thread. Hosts that only "*"

@@ -12,7 +12,7 @@
 
 #include <jsl/job.h>
 
-#include "base/destination.h"
+#include "spec/destination.h"
 
 #define JSL_RUNNER__HOSTNAME "jsl" /* of every sandbox */
 /* Room for an address inside a sandbox, with its NUL. */

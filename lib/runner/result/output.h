@@ -9,7 +9,7 @@
  * A turn is listed when the other stream goes on, so the list only grows.
  */
 
-#include "base/turns.h"
+#include "spec/turns.h"
 
 #define JSL_RUNNER__CUT_MAX  (6u << 20) /* bytes of stderr, if it is cut */
 #define JSL_RUNNER__TAIL_MAX 2048	/* enough for a usual stack trace */

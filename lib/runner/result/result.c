@@ -15,9 +15,9 @@
 #include <sys/wait.h>
 
 #include "base/big_endian.h"
-#include "base/run_numbers.h"
 #include "base/utf8.h"
 #include "runner/result/result.h"
+#include "spec/run_numbers.h"
 
 enum { EXIT_NO_MEMORY = 3 /* of a JVM with -XX:+ExitOnOutOfMemoryError */ };
 enum { THREAD_NAME_MAX = 100, THREAD_EXCEPTION_MAX = 500, CAUSE_MAX = 500 }; /* bytes */

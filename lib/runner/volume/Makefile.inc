@@ -26,8 +26,8 @@ lib_runner_jsl_volume_SOURCES = \
 	%D%/helper/restic_errors.c \
 	%D%/helper/snapshots.c \
 	%D%/helper/tree.c \
-	lib/base/dotenv.c lib/base/encoding.c lib/base/map.c lib/base/siphash.c \
-	lib/base/timestamp.c lib/base/utf8.c
+	lib/text/dotenv.c lib/text/encoding.c lib/base/map.c lib/base/siphash.c \
+	lib/text/timestamp.c lib/base/utf8.c
 lib_runner_jsl_volume_CFLAGS = $(JSL_CFLAGS) $(ARCHIVE_CFLAGS) $(JANSSON_CFLAGS) \
 	$(ZLIB_CFLAGS) -pthread
 lib_runner_jsl_volume_LDFLAGS =

@@ -3,7 +3,7 @@
 
 #include "app/files/keeper_int.h"
 #include "app/store/leader/store_int.h"
-#include "base/output_file.h"
+#include "spec/output_file.h"
 #include "uploads.h"
 
 static int count(uint32_t set)

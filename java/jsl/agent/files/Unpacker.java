@@ -26,7 +26,7 @@ public final class Unpacker {
 	private static final int NESTED_RATIO = 4; /* of that limit to a raised size limit */
 	private static final int NAME_MAX = 100; /* characters of the name of a copy */
 	private static final String LIB = "lib/";
-	/** See lib/base/jar_pack.h. */
+	/** See lib/spec/jar_pack.h. */
 	private static final String PACK_MARKER = "/jar pack for jsl 0.5 or later/";
 	/** In the directory layout, each JVM has its own view of the task root as this directory. */
 	private static final String WORKING_DIRECTORY = "/proc/self/cwd";

@@ -16,8 +16,8 @@
 #include "app/client/base/file.h"
 #include "app/client/base/print.h"
 #include "base/cleanup.h"
-#include "base/credential.h"
 #include "base/util.h"
+#include "text/credential.h"
 
 #define READ_STEP 65536u
 

@@ -17,7 +17,7 @@
 
 #include "app/client/base/print.h"
 #include "base/cleanup.h"
-#include "base/credential.h"
+#include "text/credential.h"
 
 #define COMPLAINT_MAX 1024
 

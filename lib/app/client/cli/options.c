@@ -16,8 +16,8 @@
 #include "app/client/cli/help.h"
 #include "app/client/cli/options.h"
 #include "base/cleanup.h"
-#include "base/nearest.h"
 #include "base/util.h"
+#include "text/nearest.h"
 
 #define FIRST_LONG 256 /* the code of the first row in getopt_long() */
 

@@ -8,8 +8,8 @@
 #include "app/client/base/print.h"
 #include "app/client/cli/settings.h"
 #include "base/cleanup.h"
-#include "base/nearest.h"
 #include "base/util.h"
+#include "text/nearest.h"
 
 static const struct setting {
 	const char *field;

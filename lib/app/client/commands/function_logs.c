@@ -17,7 +17,7 @@
 #include "app/client/commands/function_logs.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
-#include "base/timestamp.h"
+#include "text/timestamp.h"
 
 #define PAGE_LINES     1000 /* the most that a gateway sends */
 #define POLL_TIMEOUT_S 5

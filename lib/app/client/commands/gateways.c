@@ -10,7 +10,7 @@
 #include "app/client/login/target.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
-#include "base/credential.h"
+#include "text/credential.h"
 
 int client_gateways(const struct client *c, const struct client_line *line)
 {

@@ -17,8 +17,8 @@
 #include "app/client/commands/volume_archive.h"
 #include "app/client/output/volume.h"
 #include "base/cleanup.h"
-#include "base/nearest.h"
 #include "base/util.h"
+#include "text/nearest.h"
 
 #define SIZE_DIGITS 9 /* fit into any integer; the gateway checks the range */
 

@@ -15,7 +15,7 @@
 #include "app/client/init/source.h"
 #include "base/cleanup.h"
 #include "base/util.h"
-#include "base/volume_path.h"
+#include "spec/volume_path.h"
 
 #define LOST "the database %s is lost whenever an instance stops"
 

@@ -17,7 +17,7 @@
 #include "app/client/input/text.h"
 #include "app/client/input/zip_writer.h"
 #include "base/cleanup.h"
-#include "base/jar_pack.h"
+#include "spec/jar_pack.h"
 
 #define LIBRARIES_MAX 512 /* the longest class path of a worker */
 

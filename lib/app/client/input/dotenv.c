@@ -9,7 +9,7 @@
 #include "app/client/input/dotenv.h"
 #include "app/client/input/text.h"
 #include "base/cleanup.h"
-#include "base/dotenv.h"
+#include "text/dotenv.h"
 
 /* Returns false if the name or the value is not UTF-8. */
 static bool set_variable(json_t *env, struct jsl_bytes name, struct jsl_bytes value)

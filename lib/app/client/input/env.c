@@ -12,7 +12,7 @@
 #include "app/client/input/env.h"
 #include "app/client/input/text.h"
 #include "base/cleanup.h"
-#include "base/credential.h"
+#include "text/credential.h"
 
 #define FILE_MAX (1u << 20)
 

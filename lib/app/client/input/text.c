@@ -9,9 +9,9 @@
 #include "app/client/base/print.h"
 #include "app/client/input/text.h"
 #include "base/cleanup.h"
-#include "base/encoding.h"
-#include "base/line_ends.h"
 #include "base/utf8.h"
+#include "text/encoding.h"
+#include "text/line_ends.h"
 
 #define PIECE_BYTES (64u << 10)
 #define LEGACY	    "Windows-1252"

@@ -10,8 +10,8 @@
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/login/target.h"
-#include "base/credential.h"
 #include "base/util.h"
+#include "text/credential.h"
 
 struct choice {
 	const char *word;   /* a name or a URL */

@@ -13,9 +13,9 @@
 #include "app/client/base/print.h"
 #include "app/client/output/difference.h"
 #include "base/cleanup.h"
-#include "base/excerpt.h"
 #include "base/utf8.h"
 #include "base/util.h"
+#include "text/excerpt.h"
 
 #define MARGIN	   11 /* columns of the label and the first quote */
 #define WIDTH_MAX  68 /* columns between the quotes */

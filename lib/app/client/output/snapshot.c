@@ -14,8 +14,8 @@
 #include "app/client/output/snapshot.h"
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
-#include "base/timestamp.h"
 #include "base/util.h"
+#include "text/timestamp.h"
 
 #define MB 1048576.0
 

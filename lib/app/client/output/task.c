@@ -12,7 +12,7 @@
 #include "app/client/base/print.h"
 #include "app/client/output/task.h"
 #include "base/cleanup.h"
-#include "base/timestamp.h"
+#include "text/timestamp.h"
 
 bool client_is_task(const json_t *function)
 {

@@ -12,8 +12,8 @@
 #include "app/client/base/print.h"
 #include "app/client/project/fields.h"
 #include "base/cleanup.h"
-#include "base/nearest.h"
 #include "base/util.h"
+#include "text/nearest.h"
 
 #define NAME_CHARS_MAX 64
 #define USE_ENV	       "set variables with jsl-client env or deploy --env-file FILE"

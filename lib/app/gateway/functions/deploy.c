@@ -20,7 +20,7 @@
 #include "app/store/model/plan.h"
 #include "app/store/model/results.h"
 #include "base/cleanup.h"
-#include "base/destination.h"
+#include "spec/destination.h"
 
 /* The state of a request between its steps. */
 struct deployment {

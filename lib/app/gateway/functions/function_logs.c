@@ -13,8 +13,8 @@
 #include "app/gateway/render/store.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
-#include "base/timestamp.h"
 #include "base/util.h"
+#include "text/timestamp.h"
 
 /* The parameter `from`, resolved once because a duration depends on the time. */
 static const struct jsl_context_type from_context = {.size = sizeof(uint64_t)};

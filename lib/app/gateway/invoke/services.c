@@ -13,7 +13,7 @@
 #include "app/http/service.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
-#include "base/destination.h"
+#include "spec/destination.h"
 
 static const char malformed[] = "it cannot read the request",
 		  no_memory[] = "it is out of memory";

@@ -20,9 +20,9 @@
 #include "app/http/http.h"
 #include "app/store/model/crontab.h"
 #include "base/cleanup.h"
-#include "base/timestamp.h"
 #include "base/utf8.h"
 #include "base/util.h"
+#include "text/timestamp.h"
 
 #define RESETS_MAX (2 * JSL_FIELDS_ROWS_MAX) /* all rows of two tables */
 #define SHOWN_MAX  64			     /* bytes of an unknown name */

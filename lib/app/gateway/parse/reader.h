@@ -8,7 +8,7 @@
  */
 
 #include "app/store/model/codec.h"
-#include "base/encoding.h"
+#include "text/encoding.h"
 
 /** A jar or zip in the body. The request can name it once it is a stored file. */
 struct jsl_attachment {

@@ -8,8 +8,8 @@
  */
 
 #include "app/store/model/codec.h"
-#include "base/jvm_options.h"
-#include "base/volume_path.h"
+#include "spec/jvm_options.h"
+#include "spec/volume_path.h"
 
 #define JSL_FIELDS_PATH_MAX 255 /* bytes of the name of a file */
 #define JSL_FIELDS_NAME_MAX 64	/* bytes of the name of a function or a key */

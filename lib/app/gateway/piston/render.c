@@ -9,7 +9,7 @@
 #include "app/gateway/core/gateway_int.h"
 #include "app/gateway/piston/render.h"
 #include "app/gateway/render/json.h"
-#include "base/turns.h"
+#include "spec/turns.h"
 
 /* Piston's status for a run that was killed, or NULL. */
 static const char *killed_as(enum jsl_status status)

@@ -8,9 +8,9 @@
 #include "app/gateway/parse/variables.h"
 #include "app/gateway/render/fields.h"
 #include "app/gateway/render/json.h"
-#include "base/timestamp.h"
 #include "base/utf8.h"
 #include "base/util.h"
+#include "text/timestamp.h"
 
 static struct jsl_bytes bytes_of(const ProtobufCBinaryData *b)
 {

@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "base/cleanup.h"
-#include "base/run_numbers.h"
+#include "spec/run_numbers.h"
 #include "app/http/http.h"
 #include "app/gateway/render/json.h"
 #include "base/utf8.h"

@@ -12,8 +12,8 @@
 #include "app/gateway/render/volume.h"
 #include "app/store/model/problems.h"
 #include "app/store/model/results.h"
-#include "base/output_file.h"
 #include "base/util.h"
+#include "spec/output_file.h"
 
 static json_t *text_or_null(const char *text)
 {

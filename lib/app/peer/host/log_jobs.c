@@ -13,9 +13,9 @@
 
 #include "app/peer/host/host_int.h"
 #include "base/clock.h"
-#include "base/turns.h"
 #include "base/utf8.h"
 #include "base/util.h"
+#include "spec/turns.h"
 
 #define STREAM_BYTES (128u << 10)
 #define STREAM_LINES 1000

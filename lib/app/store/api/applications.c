@@ -15,7 +15,7 @@
 #include "app/store/model/limits.h"
 #include "app/store/model/sizes.h"
 #include "app/store/state/endpoint.h"
-#include "base/jvm_options.h"
+#include "spec/jvm_options.h"
 
 /* ---- combinations of fields ---- */
 

@@ -8,8 +8,8 @@
 #include "app/store/leader/store_int.h"
 #include "app/store/state/assignment.h"
 #include "app/store/state/endpoint.h"
-#include "base/timestamp.h"
 #include "base/utf8.h"
+#include "text/timestamp.h"
 
 /* Bytes of each text of a sample, and of the texts of all samples. */
 #define TEXT_MAX  (64u << 10)

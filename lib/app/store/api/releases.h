@@ -11,7 +11,7 @@
  */
 
 #include "app/store/leader/rpc.h"
-#include "base/volume_path.h"
+#include "spec/volume_path.h"
 
 struct jsl_store_proposal {
 	Store__Command command;

@@ -7,7 +7,7 @@
 #include "app/store/leader/outputs.h"
 #include "app/store/leader/store_int.h"
 #include "app/store/objects/collected.h"
-#include "base/output_file.h"
+#include "spec/output_file.h"
 
 #define CONFIRM_MS 60000 /* for voters that have to fetch a file first */
 #define FIELDS_LEN 64	 /* bytes of an encoded output beside its texts */

@@ -13,8 +13,8 @@
 #include "app/store/model/retries.h"
 #include "app/store/state/assignment.h"
 #include "app/store/state/payload.h"
-#include "base/compare.h"
-#include "base/output_file.h"
+#include "spec/output_file.h"
+#include "text/compare.h"
 
 #define ORPHAN_MS  10000
 #define OUTPUT_MAX (6u << 20) /* bytes of all outputs of a job */

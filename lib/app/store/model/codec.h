@@ -14,8 +14,8 @@
 #include <jsl/queue.h>
 
 #include "app/store/model/id.h"
-#include "base/turns.h"
 #include "fields.gen.h"
+#include "spec/turns.h"
 #include "store.pb-c.h"
 
 /* The formats of commands and snapshots (S17). A new state has the first one. */

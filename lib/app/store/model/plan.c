@@ -14,7 +14,7 @@
 #include "app/store/model/settings.h"
 #include "app/store/model/sizes.h"
 #include "base/rule.h"
-#include "base/volume_path.h"
+#include "spec/volume_path.h"
 
 /* Only words can be numbers, so a tolerance without a way to compare selects them. */
 static void imply_words(Store__Request *r)

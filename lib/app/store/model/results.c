@@ -5,9 +5,9 @@
 #include <stdio.h>
 
 #include "app/store/model/results.h"
-#include "base/run_numbers.h"
 #include "base/utf8.h"
 #include "base/util.h"
+#include "spec/run_numbers.h"
 
 #define MESSAGE_MIN 256 /* bytes of a message that always stay */
 #define FLAG_BYTES  8	/* the flag `truncated` may add this much */

@@ -7,8 +7,8 @@
 
 #include "app/store/objects/collected.h"
 #include "app/store/objects/holds.h"
-#include "base/output_file.h"
 #include "base/rule.h"
+#include "spec/output_file.h"
 
 static void count(struct jsl_state_job *stored, struct jsl_state_file *f, int sign)
 {

@@ -14,9 +14,9 @@
 #include "app/store/model/settings.h"
 #include "app/store/state/payload.h"
 #include "app/store/state/services.h"
-#include "base/jar_pack.h"
 #include "base/rule.h"
-#include "base/spec.h"
+#include "spec/jar_pack.h"
+#include "spec/spec.h"
 
 /* Generous, because they only delay the rescue of a run that hangs. */
 #define FETCH_MS	   120000

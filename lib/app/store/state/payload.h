@@ -36,7 +36,7 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		     const Store__Limits *limits, enum jsl_plan_mode mode,
 		     struct jsl_blob **ret_payload);
 
-/** The features that a worker needs to open the jars of @r; see base/jar_pack.h. */
+/** The features that a worker needs to open the jars of @r; see spec/jar_pack.h. */
 uint64_t jsl_plan_jar_needs(const Store__Request *r);
 
 /** The features that a worker needs for that spec (W10). */

@@ -15,11 +15,11 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
-#include "base/dotenv.h"
-#include "base/encoding.h"
-#include "base/line_ends.h"
 #include "base/util.h"
 #include "runner/volume/helper/restic.h"
+#include "text/dotenv.h"
+#include "text/encoding.h"
+#include "text/line_ends.h"
 
 enum {
 	FILE_MAX_BYTES = 64 << 10,

@@ -18,9 +18,9 @@
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/siphash.h"
-#include "base/timestamp.h"
 #include "base/util.h"
 #include "runner/volume/helper/restic.h"
+#include "text/timestamp.h"
 
 #define HOST	  "jsl"		      /* restic finds the previous snapshot by this */
 #define MARKER	  ".jsl-empty-volume" /* restic refuses a snapshot without a file */

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+#ifndef JSL_SPEC_VOLUME_PATH_H
+#define JSL_SPEC_VOLUME_PATH_H
+
+/*
+ * The path at which an instance sees its volume. It is absolute, or relative to the
+ * working directory. The check depends on nothing but the text, so all nodes give the
+ * same verdict.
+ */
+
+#include <stdbool.h>
+#include <string.h>
+
+#include <jsl/volume.h>
+
+#define JSL_VOLUME_PATH_SIZE (JSL_VOLUME_PATH_MAX + 1)
+
+/** Returns NULL, or why @path is refused (static), such as "it contains '..'". */
+const char *jsl_volume_path_check(const char *path);
+
+/**
+ * Write the shortest spelling of @path, which has at most JSL_VOLUME_PATH_MAX bytes. For
+ * example, "./data//db/" becomes "data/db".
+ */
+void jsl_volume_path_clean(const char *path, char ret_clean[JSL_VOLUME_PATH_SIZE]);
+
+/** True if @path is @dir or lies below it. Neither ends with a slash. */
+static inline bool jsl_volume_path_is_in(const char *path, const char *dir)
+{
+	size_t len = strlen(dir);
+
+	return strncmp(path, dir, len) == 0 && (path[len] == '\0' || path[len] == '/');
+}
+
+#endif
