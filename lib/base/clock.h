@@ -6,6 +6,7 @@
 
 #include <assert.h>
 #include <stdint.h>
+#include <sys/time.h>
 #include <time.h>
 
 static inline uint64_t jsl_clock_us(clockid_t clock)
@@ -31,6 +32,12 @@ static inline uint64_t jsl_now_us(void)
 static inline uint64_t jsl_wall_us(void)
 {
 	return jsl_clock_us(CLOCK_REALTIME);
+}
+
+/** A duration in the form that libevent takes. */
+static inline struct timeval jsl_timeval(uint64_t us)
+{
+	return (struct timeval){(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
 }
 
 #endif

@@ -33,8 +33,7 @@ static int arm(struct jsl_io_timer *t, uint64_t now_us)
 
 	if (sleep_us > SLEEP_MAX_US)
 		sleep_us = SLEEP_MAX_US;
-	tv = (struct timeval){.tv_sec = (time_t)(sleep_us / 1000000),
-			      .tv_usec = (suseconds_t)(sleep_us % 1000000)};
+	tv = jsl_timeval(sleep_us);
 	if (evtimer_add(t->ev, &tv) < 0) {
 		t->deadline_us = t->armed_us = UINT64_MAX;
 		return -ENOMEM;

@@ -123,7 +123,7 @@ static void end_hold(evutil_socket_t fd, short what, void *arg)
 /* W27. */
 static bool begin_hold(struct jsl_gateway *g, uint64_t ms)
 {
-	const struct timeval tv = {(time_t)(ms / 1000), (suseconds_t)(ms % 1000 * 1000)};
+	const struct timeval tv = jsl_timeval(ms * 1000);
 
 	if (ms == 0)
 		return true;

@@ -502,7 +502,7 @@ static enum jsl_http__timer timer_of(const struct jsl_http__conn *c)
 static int arm(struct jsl_http__conn *c, uint64_t now_us)
 {
 	uint64_t us = c->due_us - now_us;
-	const struct timeval tv = {(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
+	const struct timeval tv = jsl_timeval(us);
 
 	c->armed_us = c->due_us;
 	return event_add(c->timer, &tv);

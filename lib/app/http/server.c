@@ -13,9 +13,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/http/http_int.h"
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/util.h"
-#include "app/http/http_int.h"
 
 static struct jsl_http__conn *conn_of(struct jsl_list *node)
 {
@@ -158,8 +159,7 @@ static int set_options(struct jsl_http *h, const struct jsl_http_opts *opts)
 	h->holds = opts->holds;
 	h->on_bound = opts->on_bound;
 	h->request_us = opts->request_ms * 1000;
-	h->request_tv.tv_sec = (time_t)(opts->request_ms / 1000);
-	h->request_tv.tv_usec = (suseconds_t)(opts->request_ms % 1000 * 1000);
+	h->request_tv = jsl_timeval(h->request_us);
 	snprintf(h->keep_alive, sizeof(h->keep_alive), "timeout=%llu",
 		 (unsigned long long)(opts->request_ms / 1000));
 	h->read_tokens = opts->read_tokens;

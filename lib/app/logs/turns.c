@@ -15,6 +15,7 @@
 #include <event2/event.h>
 
 #include "app/logs/logs_int.h"
+#include "base/clock.h"
 #include "base/log.h"
 
 #define GATHER_US 10000 /* so that many calls share one write */
@@ -37,8 +38,7 @@ static void on_delay(evutil_socket_t fd, short what, void *arg)
 
 static void delay(struct jsl_logs__delay *d, struct jsl_function_log *log)
 {
-	const struct timeval tv = {(time_t)(d->us / 1000000),
-				   (suseconds_t)(d->us % 1000000)};
+	const struct timeval tv = jsl_timeval(d->us);
 
 	jsl_list_remove(&log->waiting);
 	jsl_list_push_back(&d->waiting, &log->waiting);

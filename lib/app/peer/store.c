@@ -90,7 +90,7 @@ static void follow_up(struct peer_store *p)
 		peer_files_poll(p->files);
 	if (at < p->timer_us) {
 		uint64_t now_us = jsl_now_us(), us = at > now_us ? at - now_us : 0;
-		struct timeval tv = {(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
+		struct timeval tv = jsl_timeval(us);
 
 		p->timer_us = at;
 		err = event_add(p->timer, &tv) < 0 ? -ENOMEM : 0;

@@ -12,6 +12,7 @@
 #include "app/transfer/put.h"
 #include "app/transfer/send.h"
 #include "base/cleanup.h"
+#include "base/clock.h"
 #include "base/util.h"
 
 #define READ_BYTES (64u << 10)
@@ -67,7 +68,7 @@ static void on_end(void *arg, const struct jsl_send_end *e)
 {
 	struct put *p = arg;
 	uint64_t us = p->of->pause_us << (p->tries - 1);
-	struct timeval pause = {(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
+	struct timeval pause = jsl_timeval(us);
 
 	if (e->kind == JSL_TRANSFER_FAILED && p->tries < JSL_PUTS_TRIES_MAX &&
 	    event_add(p->timer, &pause) == 0)

@@ -101,8 +101,7 @@ static enum jsl_fanout_verdict judge(struct jsl_send *s)
 			close_link(&s->links[i]);
 	at_us = jsl_fanout_deadline(&s->fanout);
 	if (at_us != UINT64_MAX) {
-		struct timeval tv = {(time_t)((at_us - now_us) / 1000000),
-				     (suseconds_t)((at_us - now_us) % 1000000)};
+		struct timeval tv = jsl_timeval(at_us - now_us);
 
 		event_add(s->timer, &tv);
 	}

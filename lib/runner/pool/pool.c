@@ -313,8 +313,7 @@ void jsl_runner__pool_start_background(struct jsl_runner__pool *pool,
 	struct timeval tv;
 
 	if (now_us < f->not_before_us) {
-		tv.tv_sec = (time_t)((f->not_before_us - now_us) / 1000000);
-		tv.tv_usec = (suseconds_t)((f->not_before_us - now_us) % 1000000);
+		tv = jsl_timeval(f->not_before_us - now_us);
 		(void)event_add(&pool->retry, &tv);
 		return;
 	}

@@ -20,7 +20,6 @@
 #include "base/clock.h"
 
 #define WORKERS_TIMEOUT_MS 2000
-#define US_PER_S	   1000000
 
 struct jsl_sampler {
 	struct jsl_gateway *gateway;
@@ -153,7 +152,7 @@ static int arm(struct jsl_sampler *s, uint64_t now_us)
 {
 	uint64_t deadline = jsl_history_deadline(s->history);
 	uint64_t us = deadline > now_us ? deadline - now_us : 0;
-	struct timeval tv = {(time_t)(us / US_PER_S), (suseconds_t)(us % US_PER_S)};
+	struct timeval tv = jsl_timeval(us);
 
 	return event_add(s->timer, &tv);
 }

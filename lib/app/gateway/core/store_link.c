@@ -20,7 +20,7 @@ static void arm(struct jsl_gateway *g)
 	uint64_t deadline = jsl_store_client_deadline(g->store_client),
 		 now = jsl_now_us();
 	uint64_t us = deadline > now ? deadline - now : 0;
-	struct timeval tv = {(time_t)(us / US_PER_S), (suseconds_t)(us % US_PER_S)};
+	struct timeval tv = jsl_timeval(us);
 
 	if (deadline != UINT64_MAX)
 		event_add(g->store_timer, &tv);

@@ -126,7 +126,7 @@ static void arm(struct jsl_exchange *x, struct wait *w, uint64_t us)
 	struct timeval tv;
 
 	us = jsl_min(us, w->until_us - jsl_min(w->until_us, jsl_now_us()));
-	tv = (struct timeval){(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
+	tv = jsl_timeval(us);
 	if (event_add(w->timer, &tv) < 0)
 		respond(x, w);
 }

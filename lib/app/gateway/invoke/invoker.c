@@ -23,7 +23,6 @@
 #include "base/clock.h"
 #include "base/log.h"
 
-#define US_PER_S	 UINT64_C(1000000)
 #define QUERY_TIMEOUT_MS 10000 /* the router does not wait for this to doubt a worker */
 #define SLACK_MS	 60000 /* a worker enforces the limits of a call much sooner */
 
@@ -382,7 +381,7 @@ static void arm(struct jsl_invoker *v, uint64_t now_us)
 {
 	uint64_t deadline = jsl_router_deadline(v->router);
 	uint64_t us = deadline > now_us ? deadline - now_us : 0;
-	struct timeval tv = {(time_t)(us / US_PER_S), (suseconds_t)(us % US_PER_S)};
+	struct timeval tv = jsl_timeval(us);
 
 	/* event_add() would take back an event_active(). on_timer() arms the timer then.
 	 */

@@ -161,7 +161,7 @@ static void start_task(struct peer_files *f, const struct jsl_keeper_action *act
 static int set_timer(struct peer_files *f, uint64_t now_us)
 {
 	uint64_t at = jsl_keeper_deadline(f->opts.keeper), us = at - jsl_min(at, now_us);
-	struct timeval tv = {(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
+	struct timeval tv = jsl_timeval(us);
 
 	if (at >= f->timer_us)
 		return 0;

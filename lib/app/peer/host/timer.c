@@ -19,7 +19,7 @@ void host__schedule(struct host *h, uint64_t at_us)
 	if (at_us >= h->timer_us)
 		return;
 	us = at_us - jsl_min(at_us, jsl_now_us());
-	tv = (struct timeval){(time_t)(us / 1000000), (suseconds_t)(us % 1000000)};
+	tv = jsl_timeval(us);
 	if (event_add(h->timer, &tv) == 0)
 		h->timer_us = at_us;
 }

@@ -181,7 +181,8 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct peer_volumes *all = arg;
 	const Store__DiskVolumes *records = jsl_catalog_volumes(all->catalog);
-	uint64_t now_us = jsl_now_us(), at_us = now_us + REPORT_US, us;
+	uint64_t now_us = jsl_now_us(), at_us = now_us + REPORT_US;
+	struct timeval tv;
 
 	(void)fd;
 	(void)what;
@@ -200,9 +201,8 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 	/* A wake by the steps above becomes a timeout, so that other events run first. */
 	if (event_pending(all->timer, EV_TIMEOUT, NULL))
 		at_us = now_us;
-	us = at_us - jsl_min(at_us, now_us);
-	(void)event_add(all->timer, &(struct timeval){(time_t)(us / 1000000),
-						      (suseconds_t)(us % 1000000)});
+	tv = jsl_timeval(at_us - jsl_min(at_us, now_us));
+	(void)event_add(all->timer, &tv);
 	volumes__report(all);
 	if (all->by_id.n > 0)
 		all->callbacks->on_change(all->arg);
