@@ -12,6 +12,12 @@ def string(text: str) -> str:
     return json.dumps(text) if text else ""
 
 
+def literal(value: object) -> str:
+    if isinstance(value, list):
+        return "{" + ", ".join(map(literal, value)) + "}"
+    return json.dumps(value, ensure_ascii=False)
+
+
 def initializer(**members: str | int) -> str:
     """Returns one row of an array of structs, without the members that are empty or zero."""
     parts = [f".{name} = {'true' if value is True else value}"

@@ -17,9 +17,13 @@ def row(field: Field) -> str:
     return f"\t{json.dumps(values)},\n"
 
 
+def constant(name: str, value: object) -> str:
+    return f"export const {name} = /** @type {{const}} */ ({json.dumps(value)});\n"
+
+
 def module(tables: Tables) -> str:
     text = NOTICE
     for export, table in EXPORTS.items():
         rows = "".join(map(row, tables[table]))
         text += f"\n/** @type {{Field[]}} */\nexport const {export} = [\n{rows}];\n"
-    return text
+    return text + constant("CASES_MAX", next(f.max for f in tables["request"] if f.name == "cases"))

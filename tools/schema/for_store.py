@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Generates the constants of the fields, and the functions of lib/app/store/model/fields.h."""
 
-from c_text import NOTICE, function, string, when
+from c_text import NOTICE, function, literal, string, when
 from table import UINT32_MAX, Field, Tables
 from wire import LAST_UNNUMBERED_FORMAT
 
@@ -161,6 +161,10 @@ def source(tables: Tables) -> str:
         settings(request),
         key(tables["key"]),
     ])
+
+
+def constant(name: str, value: object) -> str:
+    return f"#define JSL_{name} {literal(value).removeprefix('{').removesuffix('}')}\n"
 
 
 def header(tables: Tables) -> str:

@@ -25,6 +25,8 @@ GENERATED = {
     "jsl.schema.json": for_project.schema,
     "fields.js": for_console.module,
 }
+# These end with the shared constants.
+CONSTANT = {"fields.gen.h": for_store.constant, "fields.js": for_console.constant}
 # These complete a file of the source tree.
 COMPLETED = {
     "openapi.json": (for_openapi.document, "lib/app/gateway/openapi.in.json"),
@@ -34,10 +36,11 @@ COMPLETED = {
 
 
 def generate(source: Path, name: str) -> str:
-    tables = table.load(source)
+    tables, shared = table.load(source)
     wire.check(tables, source)
     if name in GENERATED:
-        return GENERATED[name](tables)
+        constants = (CONSTANT[name](*item) for item in shared.items() if name in CONSTANT)
+        return GENERATED[name](tables) + "".join(constants)
     complete, path = COMPLETED[name]
     return complete(tables, (source / path).read_text("utf-8"))
 

@@ -170,8 +170,8 @@ def read_field(table: str, name: str, row: dict[str, Any], rules: dict[str, Rule
     return field
 
 
-def load(source: Path) -> Tables:
-    """Reads the table of the source tree at the given path."""
+def load(source: Path) -> tuple[Tables, dict[str, Any]]:
+    """Reads the fields and the shared constants of the source tree at the given path."""
     try:
         document = tomllib.loads((source / "proto/fields.toml").read_text("utf-8"))
     except tomllib.TOMLDecodeError as error:
@@ -179,5 +179,6 @@ def load(source: Path) -> Tables:
     header = (source / "include/jsl/job.h").read_text("utf-8")
     constants = dict(re.findall(r"^#define (\w+)\s+(\d+)\b", header, re.MULTILINE))
     rules = {name: Rule(name, **rule) for name, rule in document.pop("rules").items()}
+    shared = document.pop("shared")
     return {table: [read_field(table, name, row, rules, constants) for name, row in rows.items()]
-            for table, rows in document.items()}
+            for table, rows in document.items()}, shared

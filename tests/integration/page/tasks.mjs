@@ -169,6 +169,17 @@ await test("a folder gives the same cases as with jsl-client", async () => {
 	assert.deepEqual(await requestOf("by-page"), await requestOf("by-client"));
 });
 
+await test("a package's unused parts are named, and its harmless settings are not", async () => {
+	const problem = folder("parts", {
+		"problem.yaml": "type:\n  - pass-fail\nlimits: { }\n", "problem.pdf": "", "graders": "", "output_validators/v": "",
+		"data/secret/1.in": "", "data/secret/1.HINT": "", "data/invalid_date.in": "", "data/bad/a/1.in": "",
+	});
+	const page = await open(`${OPEN_URL}/#tasks?new`);
+	await chooseFiles(page, "Load a folder…", problem);
+	await sees(page, "#tasks-loaded", "Loaded 2 cases");
+	assert.match(await page.textContent("#tasks-loaded"), /below\.\s*These folders.*ignored: \.hint; output_validators\/; problem\.pdf\./);
+});
+
 await test("binary data and texts that exceed a body become stored files", async () => {
 	const binary = Buffer.from([1, 13, 10, 255]);
 	const files = Array.from({ length: 80 }, (_, i) => java(`${i}.in`, `${i}`.padEnd(60_000, "x")));

@@ -24,11 +24,9 @@
 #include "app/client/input/walk.h"
 #include "base/cleanup.h"
 #include "base/utf8.h"
+#include "fields.gen.h"
 
 #define FILES_SUFFIX ".files"
-#define CASES_MAX    1000
-#define NAME_CHARS   100 /* the most that a gateway accepts */
-#define NAME_HEAD    39	 /* the characters that a longer name keeps of its beginning */
 
 struct cases {
 	struct client_body *body;
@@ -138,11 +136,11 @@ static json_t *case_name(const struct cases *all, const char *file)
 	const char *text = json_string_value(name), *cut;
 	size_t chars = jsl_utf8_count(text);
 
-	if (chars <= NAME_CHARS)
+	if (chars <= JSL_LABEL_CHARS_MAX)
 		return json_incref(name);
-	cut = skip_chars(text, NAME_HEAD);
+	cut = skip_chars(text, JSL_CASE_NAME_HEAD);
 	return json_sprintf("%.*s…%s", (int)(cut - text), text,
-			    skip_chars(cut, chars - NAME_CHARS + 1));
+			    skip_chars(cut, chars - JSL_LABEL_CHARS_MAX + 1));
 }
 
 /* The files of a case replace those of the request, so it names those, too. */
@@ -186,9 +184,9 @@ static int add_case(const struct cases *all, const char *name)
 {
 	json_auto_t *one = json_pack("{s:o}", "name", case_name(all, name));
 
-	if (json_array_size(all->list) == CASES_MAX) {
+	if (json_array_size(all->list) == JSL_FIELD_CASES_MAX) {
 		client_complain("%s: a job has at most %d cases: split the directory",
-				all->dir, CASES_MAX);
+				all->dir, JSL_FIELD_CASES_MAX);
 		return CLIENT_EXIT_USAGE;
 	}
 	json_array_append(all->list, one);

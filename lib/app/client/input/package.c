@@ -12,24 +12,17 @@
 #include "app/client/input/package_yaml.h"
 #include "base/cleanup.h"
 #include "base/util.h"
+#include "fields.gen.h"
 
-/* The parts beside data/ that would affect students, apart from the output validator. */
 static const struct {
 	const char *name;
-	const char *option; /* which replaces the part; NULL if there is none */
+	const char *option; /* which replaces the part; "" if there is none */
 	bool is_for_tasks;  /* it does not affect a verdict */
-} parts[] = {
-	{"include/", "support", false},
-	{".timelimit", "cpu-ms", false},
-	{"domjudge-problem.ini", NULL, false},
-	{"graders/", NULL, false},
-	{"static_validator/", NULL, false},
-	{"output_visualizer/", NULL, true},
-	{"attachments/", "starter", true},
-	{"statement/", "statement", true},
-	{"problem_statement/", "statement", true},
-	{"problem.pdf", "statement", true},
-};
+} parts[] = {JSL_PACKAGE_UNUSED_PARTS};
+
+static const struct {
+	const char *suffix, *warning;
+} unused[] = {JSL_PACKAGE_UNUSED_SUFFIXES};
 
 static bool has(const char *dir, const char *name)
 {
@@ -63,10 +56,11 @@ void client_package_deinit(struct client_package *p)
 
 bool client_package_skips(const struct client_package *p, const struct client_folder *f)
 {
-	bool skips = p->is_one && (begins_with(f->inner, "invalid_") ||
-				   strcmp(f->inner, "valid_output/") == 0 ||
-				   strcmp(f->inner, "bad/") == 0);
+	static const char *const skipped[] = {JSL_PACKAGE_SKIPPED_FOLDERS};
+	bool skips = false;
 
+	for (size_t i = 0; p->is_one && i < JSL_COUNT(skipped); i++)
+		skips |= begins_with(f->inner, skipped[i]);
 	if (skips && !p->is_certain)
 		client_complain("%s is left out, as in a problem package; if it has "
 				"cases, move it into secret/",
@@ -94,13 +88,9 @@ void client_package_visit(struct client_package *p, const struct client_folder *
 			note_case(p, f->path);
 		else if (client_has_suffix(path, ".yaml"))
 			client_package_check_yaml(path);
-		else if (client_has_suffix(path, ".interaction"))
-			client_complain("%s is ignored: jsl has no interactive judges",
-					path);
-		else if (client_has_suffix(path, ".hint") ||
-			 client_has_suffix(path, ".statement") ||
-			 client_has_suffix(path, ".download"))
-			client_complain("%s is not shown to students", path);
+		for (size_t k = 0; k < JSL_COUNT(unused); k++)
+			if (client_has_suffix(path, unused[k].suffix))
+				client_complain("%s %s", path, unused[k].warning);
 	}
 }
 
@@ -142,7 +132,7 @@ static void warn_of_parts(const struct client_package *p, const struct client_li
 		if (!has(top, name) ||
 		    (parts[i].is_for_tasks && !client_command_deploys(line)))
 			continue;
-		if (option == NULL)
+		if (*option == '\0')
 			client_complain("the package's %s is not supported", name);
 		else if (client_option(line, option) == NULL)
 			client_complain("the package's %s is ignored; use --%s instead",

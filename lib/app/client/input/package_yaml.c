@@ -10,17 +10,9 @@
 #include "app/client/base/print.h"
 #include "app/client/input/package_yaml.h"
 #include "base/cleanup.h"
+#include "fields.gen.h"
 
-#define YAML_MAX  (64u << 10)
 #define SHOWN_MAX 200 /* bytes of a setting; this also stops a cycle of aliases */
-
-/* Metadata, settings for the author's tools, what jsl does anyway, and empty values. */
-#define HARMLESS                                                                   \
-	"^(problem_format_version|name|uuid|version|credits|author|source(_url)?|" \
-	"license|rights_owner|keywords|description|"                               \
-	"(input_validator|(in|out)put_visualizer)_(args|flags)):|"                 \
-	"^(type: \\[?pass-fail]?|validation: (default|custom)|grading: default|"   \
-	"languages: all|on_reject: continue|allow_file_writing: true|[^:]*: [][{}]*)$"
 
 static void print_node(FILE *out, yaml_document_t *document, int id);
 
@@ -65,7 +57,7 @@ static void check_document(const char *path, yaml_document_t *document)
 	regex_t harmless;
 
 	if (root == NULL || root->type != YAML_MAPPING_NODE ||
-	    regcomp(&harmless, HARMLESS, REG_EXTENDED | REG_NOSUB) != 0)
+	    regcomp(&harmless, JSL_PACKAGE_HARMLESS, REG_EXTENDED | REG_NOSUB) != 0)
 		return;
 	for (const yaml_node_pair_t *pair = root->data.mapping.pairs.start;
 	     pair < root->data.mapping.pairs.top; pair++) {
@@ -88,7 +80,7 @@ void client_package_check_yaml(const char *path)
 	yaml_document_t document;
 	yaml_parser_t parser;
 	size_t len = 0;
-	int err = client_file_read(path, YAML_MAX, &text, &len);
+	int err = client_file_read(path, JSL_PACKAGE_YAML_BYTES, &text, &len);
 
 	if (err != 0)
 		client_complain("%s has no effect: %s", path, jsl_strerror(err));

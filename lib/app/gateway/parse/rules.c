@@ -12,7 +12,6 @@
 #include "app/store/model/codec.h"
 #include "base/utf8.h"
 
-#define LABEL_MAX 100 /* characters */
 #define CLASS_MAX 255 /* bytes */
 #define DIGITS	  "0123456789"
 #define ALNUM	  DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
@@ -31,7 +30,7 @@ bool jsl_fields_is_label(const char *text)
 	for (const unsigned char *p = (const unsigned char *)text; *p != '\0'; p++)
 		if (*p < 0x20 || *p == 0x7f || (*p == 0xc2 && p[1] < 0xa0))
 			return false;
-	return n > 0 && n <= LABEL_MAX &&
+	return n > 0 && n <= JSL_LABEL_CHARS_MAX &&
 	       jsl_utf8_is_valid((struct jsl_bytes){text, strlen(text)});
 }
 

@@ -2,12 +2,12 @@
 // The source files of the editor, and their tabs.
 import { confirmLoss, field, showForm } from "../dialog.js";
 import { $, el, fill } from "../dom.js";
+import { LABEL_CHARS_MAX } from "../fields.js";
 import { count, visible } from "../format.js";
 import { editor } from "./editor.js";
 import { compilerPaths, mainType } from "./java.js";
 
 export const FILES_MAX = 64;
-const LABEL_CHARS_MAX = 100;
 const NAME_BYTES_MAX = 255;
 
 /** @type {SourceFile[]} */

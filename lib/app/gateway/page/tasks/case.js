@@ -2,10 +2,10 @@
 // The controls of one case. They change its object in place, so its other fields stay.
 import { field } from "../dialog.js";
 import { el, small } from "../dom.js";
+import { LABEL_CHARS_MAX } from "../fields.js";
 import { size } from "../format.js";
 
 const SHOWN_CHARS = 4000;
-const NAME_CHARS = 100;
 const WITH_CONTROL = /^(name|sample|(stdin|expected)(_base64|_file)?)$/;
 
 /**
@@ -66,7 +66,7 @@ function dataField(one, name, title) {
  * @param {() => void} remove
  */
 export function caseControls(one, remove) {
-	const name = el("input", { value: one.name ?? "", maxLength: NAME_CHARS });
+	const name = el("input", { value: one.name ?? "", maxLength: LABEL_CHARS_MAX });
 	const sample = el("input", { type: "checkbox", checked: one.sample === true });
 	const button = el("button", { type: "button", className: "end", onclick: remove }, "Remove");
 	const further = Object.keys(one).filter(key => !WITH_CONTROL.test(key));

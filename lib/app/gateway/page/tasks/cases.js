@@ -2,9 +2,10 @@
 // The list of cases in the form: typed, or loaded from files.
 import { confirmLoss } from "../dialog.js";
 import { $, el, fill } from "../dom.js";
+import { CASES_MAX } from "../fields.js";
 import { count, visible } from "../format.js";
 import { caseControls } from "./case.js";
-import { CASES_MAX, readCases } from "./folder.js";
+import { readCases } from "./folder.js";
 
 const WARNINGS_SHOWN = 5;
 

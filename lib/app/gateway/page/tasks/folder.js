@@ -2,17 +2,14 @@
 // Makes cases of the files that the user has chosen. The rules are those of jsl-client: see
 // DIRECTORIES in jsl-client(1).
 import { readText } from "../decode.js";
+import { CASES_MAX, CASE_NAME_HEAD, LABEL_CHARS_MAX, PACKAGE_SKIPPED_FOLDERS } from "../fields.js";
 import { packageWarnings } from "./package.js";
 
-export const CASES_MAX = 1000;
-const NAME_CHARS = 100; // the most that a gateway accepts
-const NAME_HEAD = 39; // the characters that a longer name keeps of its beginning
 const INLINE_BYTES = 64 * 1024; // the most that students see of a sample
 
 const CASE_FILE = /^(.+)\.(in|out|ans)$/is;
 const FILE_OF_CASE = /^(.+?)\.files\/(.+)$/s;
 const HIDDEN = /(^|\/)\./;
-const FOR_VALIDATORS = /^(invalid_[^/]*|valid_output|bad)\//;
 const CONTROL = /(?![\t\n\f\r\x7f-\x9f])\p{Cc}/u;
 const ESCAPE = "\x1b"; // Coloured output is text.
 
@@ -54,6 +51,10 @@ function pathsOf(files) {
 	);
 }
 
+/** @param {string} path */
+const isSkipped = path =>
+	path.includes("/") && PACKAGE_SKIPPED_FOLDERS.some(start => path.startsWith(start));
+
 /** Natural order, with the files of a folder before its folders. */
 function byPath(first, second) {
 	const [a, b] = [first.split("/"), second.split("/")];
@@ -70,7 +71,8 @@ function lexicographic(first, second) {
 
 function caseName(stem) {
 	const chars = [...stem.replace(/\p{Cc}/gu, "?")];
-	if (chars.length > NAME_CHARS) chars.splice(NAME_HEAD, chars.length - NAME_CHARS + 1, "…");
+	const excess = chars.length - LABEL_CHARS_MAX;
+	if (excess > 0) chars.splice(CASE_NAME_HEAD, excess + 1, "…");
 	return chars.join("");
 }
 
@@ -115,7 +117,7 @@ export async function readCases(files) {
 	const entries = pathsOf(files);
 	const hasYaml = files.some(file => file.name === "problem.yaml");
 	const isPackage = hasYaml || entries.some(([path]) => path.startsWith("secret/"));
-	const groups = pair(entries.filter(([path]) => !(isPackage && FOR_VALIDATORS.test(path))));
+	const groups = pair(entries.filter(([path]) => !(isPackage && isSkipped(path))));
 	const total = [...groups.values()].filter(group => group.in).length;
 	if (total === 0) throw Error("These files have no cases. Name them like 1.in and 1.out.");
 	if (total > CASES_MAX) throw Error(`These are ${total} cases. A task may have ${CASES_MAX}.`);

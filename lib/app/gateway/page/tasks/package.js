@@ -1,33 +1,30 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Names the parts of a Kattis problem package that a task does not use, as jsl-client does.
 import { readText } from "../decode.js";
+import * as rules from "../fields.js";
 
-const YAML_BYTES = 64 * 1024;
 const SETTING_CHARS = 200;
 const ITEMS_SHOWN = 20;
 
-const anyOf = (...patterns) => new RegExp(patterns.map(pattern => pattern.source).join("|"));
-
-const UNUSED_PART = anyOf(
-	/^(include|graders|static_validator|output_validators?|output_visualizer)\//,
-	/^(attachments|statement|problem_statement)\//,
-	/^(\.timelimit|domjudge-problem\.ini|problem\.pdf)$/,
-	/\.(interaction|hint|statement|download)$/,
-);
+const HARMLESS = new RegExp(rules.PACKAGE_HARMLESS);
+const OUTPUT_VALIDATOR = /^output_validators?\//;
 const SETTINGS_FILE = /^(?!.*(\/\.|\.files\/))(data\/)?((sample|secret)\/.+|[^/.]+)\.yaml$/;
 
-/** Metadata, settings for the author's tools, what jsl does anyway, and empty values. */
-const HARMLESS = anyOf(
-	/^(problem_format_version|name|uuid|version|credits|author|source(_url)?):/,
-	/^(license|rights_owner|keywords|description):/,
-	/^(input_validator|(in|out)put_visualizer)_(args|flags):/,
-	/^(type: (\[|- )?pass-fail\]?|validation: (default|custom)|grading: default)$/,
-	/^(languages: all|on_reject: continue|allow_file_writing: true|[^:]*:[ [\]{}]*)$/,
-);
+/** @param {string} path */
+function unusedPart(path) {
+	const top = path.replace(/\/.*/s, "/");
+	const [name] =
+		rules.PACKAGE_UNUSED_PARTS.find(([part]) => part === top) ??
+		OUTPUT_VALIDATOR.exec(top) ??
+		rules.PACKAGE_UNUSED_SUFFIXES.find(([suffix]) => path.toLowerCase().endsWith(suffix)) ??
+		[];
+	return name;
+}
 
 /** Settings are only quoted, so it is enough to split the text at its unindented keys. */
 async function settingsOf(file) {
-	const text = file.size > YAML_BYTES ? null : await readText(file).catch(() => null);
+	const text =
+		file.size > rules.PACKAGE_YAML_BYTES ? null : await readText(file).catch(() => null);
 	if (text === null) return [`all of ${file.name}`];
 	return text
 		.replace(/(^|[ \t])#.*|^---|["']/gm, "")
@@ -44,7 +41,7 @@ function listing(title, items) {
 
 /** @param {[string, File][]} entries by their paths below the package or its data folder */
 export async function packageWarnings(entries) {
-	const parts = entries.flatMap(([path]) => path.match(UNUSED_PART)?.[0] ?? []);
+	const parts = entries.flatMap(([path]) => unusedPart(path) ?? []);
 	const yaml = entries.filter(([path]) => SETTINGS_FILE.test(path));
 	yaml.sort(([a], [b]) => a.length - b.length); // The settings of single cases come last.
 	const settings = await Promise.all(yaml.map(([, file]) => settingsOf(file)));
