@@ -64,8 +64,7 @@ static void prepare(const struct jsl_exchange *x, Store__RpcRequest *q)
 static void on_stored(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	if (deployment_of(x)->awaits_successors)
-		jsl_successors_respond(x, 200, jsl_release_json(x, reply),
-				       reply->functions[0]->endpoint);
+		jsl_successors_respond(x, reply);
 	else
 		jsl_release_respond(x, reply);
 }

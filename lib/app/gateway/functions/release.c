@@ -85,8 +85,7 @@ void jsl_release_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)
 
 /* ---- successes ---- */
 
-/* Takes @text. */
-static void add_warning(json_t **o, json_t *text)
+void jsl_release_warn(json_t **o, json_t *text)
 {
 	json_t *all = json_object_get(*o, "warnings");
 
@@ -98,7 +97,7 @@ static void add_warning(json_t **o, json_t *text)
 void jsl_release_add_warnings(json_t **o, const Store__RpcReply *reply)
 {
 	for (size_t i = 0; i < reply->n_warnings; i++)
-		add_warning(o, jsl_json_text(reply->warnings[i]));
+		jsl_release_warn(o, jsl_json_text(reply->warnings[i]));
 }
 
 /* The operator has allowed these destinations, and the function may work without them. */
@@ -107,8 +106,8 @@ static void warn_of_network(json_t **o, const struct jsl_gateway *g,
 {
 	for (size_t i = 0; network != NULL && i < network->n_of; i++)
 		if (jsl_services_is_mistake(g, network->of[i]))
-			add_warning(o,
-				    json_sprintf(JSL_SERVICES_MISTAKE, network->of[i]));
+			jsl_release_warn(
+				o, json_sprintf(JSL_SERVICES_MISTAKE, network->of[i]));
 }
 
 json_t *jsl_release_json(const struct jsl_exchange *x, const Store__RpcReply *reply)
@@ -121,7 +120,7 @@ json_t *jsl_release_json(const struct jsl_exchange *x, const Store__RpcReply *re
 	if (reply->has_restored)
 		jsl_json_set(&o, "restored", jsl_json_integer(reply->restored));
 	if (reply->has_restored && e != NULL && e->volume != NULL)
-		add_warning(
+		jsl_release_warn(
 			&o,
 			json_string("a rollback changes only the code; the volume "
 				    "keeps the data that newer versions have written"));

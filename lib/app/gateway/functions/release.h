@@ -13,6 +13,9 @@ void jsl_release_respond(struct jsl_exchange *x, const Store__RpcReply *reply);
 /** Like jsl_exchange_refuse(), but a failed start comes with its output. */
 void jsl_release_refuse(struct jsl_exchange *x, const Store__RpcReply *reply);
 
+/** Appends @text (taken) to the warnings of *@o, as jsl_json_set() would. */
+void jsl_release_warn(json_t **o, json_t *text);
+
 /** Appends the warnings of @reply to those of *@o, as jsl_json_set() would. */
 void jsl_release_add_warnings(json_t **o, const Store__RpcReply *reply);
 

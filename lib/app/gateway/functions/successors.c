@@ -11,6 +11,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "app/gateway/functions/release.h"
 #include "app/gateway/functions/successors.h"
 #include "app/gateway/functions/worker_query.h"
 #include "app/gateway/invoke/access.h"
@@ -24,7 +25,6 @@
 #define WARNING_MAX 1024 /* bytes, of which a failure's message may take 500 */
 
 struct wait {
-	int status;
 	json_t *body;
 	uint64_t owner, revision;
 	uint64_t until_us;
@@ -52,14 +52,13 @@ static const struct jsl_context_type wait_context = {
 
 static void respond(struct jsl_exchange *x, struct wait *w)
 {
-	jsl_exchange_respond(x, w->status, jsl_steal(&w->body));
+	jsl_exchange_respond(x, 200, jsl_steal(&w->body));
 }
 
 /* @failure is NULL if the successors are only late. */
 static void respond_with_warning(struct jsl_exchange *x, struct wait *w,
 				 const Functions__FailedStart *failure)
 {
-	json_t *warnings = json_incref(json_object_get(w->body, "warnings"));
 	char text[WARNING_MAX];
 
 	if (failure != NULL)
@@ -76,10 +75,7 @@ static void respond_with_warning(struct jsl_exchange *x, struct wait *w,
 			 "because their successors are not ready yet; follow them with "
 			 "jsl-client instances %s",
 			 x->name);
-	if (warnings == NULL)
-		warnings = json_array();
-	jsl_json_append(&warnings, jsl_json_text(text));
-	jsl_json_set(&w->body, "warnings", warnings);
+	jsl_release_warn(&w->body, jsl_json_text(text));
 	respond(x, w);
 }
 
@@ -181,19 +177,19 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		poll_workers(x, w);
 }
 
-void jsl_successors_respond(struct jsl_exchange *x, int status, json_t *body,
-			    const Store__Endpoint *e)
+void jsl_successors_respond(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
+	const Store__Endpoint *e = reply->functions[0]->endpoint;
+	json_t *body = jsl_release_json(x, reply);
 	struct wait *w = NULL;
 
 	if (e != NULL && jsl_access_has_handler(x->gateway, x->name))
 		w = jsl_exchange_attach(x, &wait_context);
 	if (w == NULL) {
-		jsl_exchange_respond(x, status, body);
+		jsl_exchange_respond(x, 200, body);
 		return;
 	}
-	*w = (struct wait){.status = status,
-			   .body = body,
+	*w = (struct wait){.body = body,
 			   .owner = e->owner,
 			   .revision = e->revision,
 			   .until_us = jsl_now_us() + WAIT_US,

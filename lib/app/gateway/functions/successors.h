@@ -11,11 +11,10 @@
 #include "app/gateway/core/exchange.h"
 
 /**
- * Respond with @status and the object @body (taken) when no instance below e->revision
- * takes calls, when a successor has failed, or after five seconds. If old instances still
- * serve, this appends to `warnings`. @e is borrowed for this call, and may be NULL.
+ * Respond with the function that @reply (borrowed) has stored when no instance of an
+ * older revision takes calls, when a successor has failed, or after five seconds. If old
+ * instances still serve, this appends to `warnings`.
  */
-void jsl_successors_respond(struct jsl_exchange *x, int status, json_t *body,
-			    const Store__Endpoint *e);
+void jsl_successors_respond(struct jsl_exchange *x, const Store__RpcReply *reply);
 
 #endif
