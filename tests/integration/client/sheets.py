@@ -247,7 +247,7 @@ class Results(InFolder):
     def test_a_spreadsheet_takes_each_cell_as_it_is(self) -> None:
         marked = ["=1+1", "+a", "-a", "@a", " =a", "＝a", "007", "1e5", "3-4", "3/5", "12:30",
                   "5 pm", "mar1", "SEPT-2", "1 März", "3月4日", "50%", "$5", "(5)", "TRUE", "#N/A",
-                  "'a", '"a"']
+                  "'a", '"a"', "1 MÄRZ", "1 DÉC"]
         plain = ["anna", "3b-anna", "s1001", "maria2", "may", "Zoë", "王伟", 'a,"b";c', "try 2", ""]
         expected = {**{text: "'" + text for text in marked}, **{text: text for text in plain},
                     "a;=1; @b": "a;'=1;' @b", "a\n\t=1": "a^J^I=1"}

@@ -262,7 +262,7 @@ await test("a checker and JUnit tests come from files, and a refusal loses nothi
 
 await test("the results have all pages, and their CSV is that of jsl-client", async () => {
 	await api("PUT", "functions/many", { private: true, cases: [{}] });
-	const labels = ["@x", "007", "mar1", "März 3", "week 3", "TRUE", 'a;=b, "c"', "＝1", "é1", "中1", "1 pm", "<i>"];
+	const labels = ["@x", "007", "mar1", "März 3", "week 3", "TRUE", 'a;=b, "c"', "＝1", "é1", "中1", "1 pm", "<i>", "3 MÄRZ", "a;1;-b"];
 	for (const [i, label] of labels.entries()) {
 		await call(await newKey(`${i}`), "POST", "jobs", { function: "many", source: "class", label });
 	}

@@ -19,28 +19,18 @@
 #include "base/cleanup.h"
 #include "base/utf8.h"
 #include "base/util.h"
+#include "fields.gen.h"
 
-#define DIGITS		 "0123456789"
-#define FORMULA_SIGNS	 "=+-@"
-#define ABBREVIATION_MIN 3 /* letters of a month or a day */
+#define DIGITS "0123456789"
 
-/* The words of numbers, times and dates, in English, German, French and Spanish. */
-static const char number_words[] =
-	"a am e p pm t monday tuesday wednesday thursday friday saturday sunday "
-	"january february march april may june july august september october november "
-	"december märz mrz mai juni juli oktober dezember janvier février mars avril "
-	"juin "
-	"juillet août septembre octobre novembre décembre enero febrero marzo abril mayo "
-	"junio julio agosto septiembre octubre noviembre diciembre ";
-
-static const char *const truths[] = {"true", "false", "wahr",	   "falsch",
-				     "vrai", "faux",  "verdadero", "falso"};
+static const char *const truths[] = {JSL_CSV_TRUTHS};
+static const uint32_t signs[][2] = {JSL_CSV_SIGNS};
 
 static bool is_number_word(const char *word, size_t len)
 {
-	for (const char *at = number_words; *at != '\0'; at = strchr(at, ' ') + 1)
+	for (const char *at = JSL_CSV_NUMBER_WORDS; *at != '\0'; at = strchr(at, ' ') + 1)
 		if (strncasecmp(at, word, len) == 0 &&
-		    (at[len] == ' ' || len >= ABBREVIATION_MIN))
+		    (at[len] == ' ' || len >= JSL_CSV_ABBREVIATION_MIN))
 			return true;
 	return false;
 }
@@ -63,15 +53,15 @@ static bool has_plain_word(const char *text)
 	return false;
 }
 
-/* East Asian spreadsheets also take the wide forms of signs, from U+FE00 on. */
 static bool begins_with_sign(const char *text)
 {
 	size_t len = jsl_utf8_char_len((struct jsl_bytes){text, strlen(text)});
 	uint32_t c = len > 0 ? jsl_utf8_decode(text, len) : 0;
 
-	if (c < 0xc0)
-		return c >= 0x80 || !isalnum((int)c);
-	return (c >= 0x2000 && c <= 0x303f) || (c >= 0xfe00 && c <= 0xffef);
+	for (size_t i = 0; i < JSL_COUNT(signs); i++)
+		if (c >= signs[i][0] && c <= signs[i][1])
+			return true;
+	return false;
 }
 
 /* Brightspace writes its ids as #6001. */
@@ -93,7 +83,7 @@ static bool stays_text(const char *text)
 static bool begins_formula(const char *text)
 {
 	text += strspn(text, " \"");
-	return *text != '\0' && strchr(FORMULA_SIGNS, *text) != NULL;
+	return *text != '\0' && strchr(JSL_CSV_FORMULA_SIGNS, *text) != NULL;
 }
 
 char *client_csv_text(const char *text, bool is_id)

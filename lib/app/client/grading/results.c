@@ -25,6 +25,7 @@
 #include "app/client/output/table.h"
 #include "base/cleanup.h"
 #include "base/util.h"
+#include "fields.gen.h"
 
 static const struct client_table result_table = {
 	.columns = {
@@ -209,11 +210,7 @@ static void add_remark(json_t *row)
 {
 	static const struct {
 		const char *field, *text;
-	} flags[] = {
-		{"key_deleted", "key deleted"},
-		{"outdated", "outdated"},
-		{"regrading", "regrading"},
-	};
+	} flags[] = {JSL_RESULT_REMARKS};
 
 	for (size_t i = 0; i < JSL_COUNT(flags); i++) {
 		const char *before = client_string(row, "remark", "");
@@ -228,10 +225,8 @@ static void add_remark(json_t *row)
 
 static int print_csv(const json_t *rows)
 {
-	const char *fields[CLIENT_COLUMNS_MAX + 1];
+	static const char *const fields[] = {JSL_RESULT_COLUMNS, NULL};
 
-	for (size_t i = 0; i <= CLIENT_COLUMNS_MAX; i++)
-		fields[i] = result_table.columns[i].field;
 	client_csv_print_titles(fields);
 	for (size_t i = 0; i < json_array_size(rows); i++)
 		client_csv_print_row(fields, json_array_get(rows, i));

@@ -2,12 +2,10 @@
 // The table with the best attempt of each student.
 import { downloadCsv } from "../csv.js";
 import { $, action, el, fillRows, fillText, row, small, wide } from "../dom.js";
+import { RESULT_COLUMNS, RESULT_REMARKS } from "../fields.js";
 import { count, date, tone, visible, words } from "../format.js";
 import { owns } from "../session.js";
 import { showSource } from "./source.js";
-
-/** The columns of jsl-client results --csv. */
-const CSV_COLUMNS = "key status ok cases attempts submitted version job label remark".split(" ");
 
 const natural = new Intl.Collator([], { numeric: true }).compare;
 
@@ -18,8 +16,7 @@ let order = { field: "key", sign: 1 };
 
 /** @param {TaskResult} result */
 function remark(result) {
-	const flags = ["key_deleted", "outdated", "regrading"].filter(flag => result[flag]);
-	return flags.map(words).join(", ");
+	return RESULT_REMARKS.flatMap(([flag, text]) => (result[flag] ? text : [])).join(", ");
 }
 
 /** @param {TaskResult[]} rows */
@@ -121,5 +118,5 @@ showOrder();
 
 $("tasks-csv").onclick = () => {
 	const rows = results.map(result => ({ ...result, remark: remark(result) }));
-	downloadCsv(`${taskName}.csv`, CSV_COLUMNS, rows);
+	downloadCsv(`${taskName}.csv`, RESULT_COLUMNS, rows);
 };
