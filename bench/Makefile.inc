@@ -35,6 +35,7 @@ bench_peers = \
 	%D%/memberlist.go \
 	%D%/members.py \
 	%D%/members_systems.py \
+	%D%/nginx.py \
 	%D%/served.py \
 	%D%/services.py \
 	%D%/slow.py \

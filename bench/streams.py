@@ -26,43 +26,25 @@ from pathlib import Path
 from typing import Callable
 
 import lab
-from fixture import BIN, SOURCE, Client, same, wait_for
-from fixture.proxies import find_program
+from fixture import BIN, SOURCE, Client, same
 from fixture.streams import TEXT, WebSocket, encode_frame
 from functions import parse_arguments, run_isolated, timed_ms, verdict
 from functions_systems import Cluster, Server
+from nginx import FOR_STREAMS, start_in_front_of
 from services import maven_build
 
 PROJECT = SOURCE / "tests/apps/vertx"
-SERVER_PORT, NGINX_PORT = 9000, 29610
+SERVER_PORT = 9000
 BULK_MB, WARM_UP_ROUNDS = 1024, 3
 PAGE, PAGE_LOADS = "/hello?name=reader", 1000
 CURL = ["curl", "--silent", "--fail", "--noproxy", "*"]
 CURL_TIMED_OUT = 28
-# The default buffers of 4 and 16 KB would make nginx slower.
-NGINX_CONF = f"""daemon off; master_process off; pid pid; events {{}}
-http {{
-    access_log off; client_max_body_size 0;
-    client_body_temp_path tmp; proxy_temp_path tmp;
-    fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;
-    proxy_http_version 1.1; proxy_buffering off; proxy_request_buffering off;
-    client_body_buffer_size 64k; proxy_buffer_size 64k; proxy_buffers 4 64k;
-    proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection $http_connection;
-    server {{
-        listen 127.0.0.1:{NGINX_PORT};
-        location /fn/app/ {{ proxy_pass http://127.0.0.1:{SERVER_PORT}/; }}
-    }}
-}}
-"""
 
 
 def start_nginx() -> Server:
-    nginx = Server(NGINX_PORT)
-    (nginx.dir / "conf").write_text(NGINX_CONF)
-    nginx.lab.start("java", ["java", "-jar", maven_build(PROJECT) / "app.jar"], nginx.dir)
-    nginx.lab.start("nginx", [find_program("nginx"), "-e", "stderr", "-p", nginx.dir, "-c", "conf"])
-    wait_for("nginx", lambda: nginx.try_send("GET", f"/fn/app{PAGE}").status == 200)
-    return nginx
+    server = Server(SERVER_PORT)
+    server.lab.start("java", ["java", "-jar", maven_build(PROJECT) / "app.jar"], server.dir)
+    return start_in_front_of(server, FOR_STREAMS, PAGE)
 
 
 def deploy(cluster: Cluster, *options: str, **quotas: int) -> Client:
