@@ -239,10 +239,10 @@ bool box_watchers_serve(struct box_watchers *w, const struct box_call *call,
 void box_watchers_resume(struct box_watchers *w, bool granted);
 
 /**
- * Lower the priority of all threads except those of C1. The box needs a CPU weight of its
+ * Put the JIT compilers ahead of the other threads. The box needs a CPU weight of its
  * own, or else it would also lose CPU time to other processes.
  */
-void box_favor_c1(const struct box_opts *o);
+void box_favor_jit(const struct box_opts *o);
 
 /** One measurement of the CPU time of a box. */
 struct box_look {

@@ -108,7 +108,7 @@ enum jsl_box_type {
 	JSL_BOX_SERVE,	       /* as GO, for an instance; it has the file of the gauges */
 	JSL_BOX_TRY_START,     /* after GO: the job is a start; it has the same file */
 	JSL_BOX_JOIN,	       /* it has cgroup.procs of a group that java shall join */
-	JSL_BOX_FAVOR_C1,      /* see favor.c */
+	JSL_BOX_FAVOR_JIT,     /* see favor.c */
 	JSL_BOX_FREEZE,	       /* stop all processes of the instance */
 	JSL_BOX_THAW,	       /* let them go on */
 	JSL_BOX_DUMP_THREADS,  /* java prints its threads to stdout */

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Gives C1, the quick JIT compiler, priority over the other threads of a box. With equal
- * priorities, a backlog of calls starves it. The calls then stay in the interpreter, and
- * the backlog grows. Priority for C2 would cost a new JVM more than it gains.
+ * Gives the JIT compilers priority over the other threads of a box. With equal
+ * priorities, a backlog of calls starves them. The calls then stay in slow code, and the
+ * backlog grows. The quick compiler C1 comes first, because the work of C2 pays off only
+ * after many seconds, and slows down the first calls.
  *
  * Raising a priority needs a capability, so all other threads are lowered. New threads
- * inherit that. A thread that takes the name of C1 gains only at the cost of its own box.
+ * inherit that. A thread that takes a compiler's name gains only within its own box.
  */
 
 #include "config.h"
@@ -19,19 +20,23 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-enum { OTHERS_NICE = 15 }; /* a ninth of the weight that C1 keeps */
+/* A third and a ninth of the weight that C1 keeps. */
+enum { C2_NICE = 10, OTHERS_NICE = 15 };
 
 static void lower_unless_c1(const char *task)
 {
 	pid_t thread = (pid_t)strtol(strrchr(task, '/') + 1, NULL, 10);
 	char path[64];
+	bool is_c2;
 
 	snprintf(path, sizeof(path), "%s/comm", task);
-	if (thread != getpid() && box_count_lines(path, "C1 Compiler", 1) == 0)
-		(void)setpriority(PRIO_PROCESS, (id_t)thread, OTHERS_NICE);
+	if (thread == getpid() || box_count_lines(path, "C1 Compiler", 1) != 0)
+		return;
+	is_c2 = box_count_lines(path, "C2 Compiler", 1) != 0;
+	(void)setpriority(PRIO_PROCESS, (id_t)thread, is_c2 ? C2_NICE : OTHERS_NICE);
 }
 
-void box_favor_c1(const struct box_opts *o)
+void box_favor_jit(const struct box_opts *o)
 {
 	glob_t tasks;
 

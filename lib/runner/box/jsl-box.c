@@ -346,7 +346,7 @@ static void obey(struct box *b, const struct jsl_box_message *m, int fd)
 		break;
 	case JSL_BOX_TRY_START: begin_start(b, box_map_gauges(fd)); break;
 	case JSL_BOX_JOIN: box_join_group(fd, b->java); break;
-	case JSL_BOX_FAVOR_C1: box_favor_c1(&b->opts); break;
+	case JSL_BOX_FAVOR_JIT: box_favor_jit(&b->opts); break;
 	case JSL_BOX_FREEZE:
 		if (b->sleep.phase == BOX_AWAKE)
 			box_instance_freeze(&b->instance, &b->opts, b->java);

@@ -104,12 +104,12 @@ void jsl_runner__vm_set_weight(struct jsl_runner__vm *vm, uint32_t weight)
 	jsl_runner__cgroup_set_weight(&vm->cpu_group, &vm->host->cpu_groups, weight);
 }
 
-void jsl_runner__vm_favor_c1(struct jsl_runner__vm *vm)
+void jsl_runner__vm_favor_jit(struct jsl_runner__vm *vm)
 {
 	bool has_weight =
 		jsl_runner__cgroup_has_weight(&vm->group, &vm->host->groups) ||
 		jsl_runner__cgroup_has_weight(&vm->cpu_group, &vm->host->cpu_groups);
 
 	if (vm->profile.application && has_weight)
-		jsl_runner__vm_tell(vm, JSL_BOX_FAVOR_C1, 0);
+		jsl_runner__vm_tell(vm, JSL_BOX_FAVOR_JIT, 0);
 }

@@ -33,6 +33,6 @@ void jsl_runner__gauges_unmap(struct jsl_box_gauges **gauges);
 void jsl_runner__vm_set_weight(struct jsl_runner__vm *vm, uint32_t weight);
 
 /** Let an application warm up under load, if it has a CPU weight; see box/favor.c. */
-void jsl_runner__vm_favor_c1(struct jsl_runner__vm *vm);
+void jsl_runner__vm_favor_jit(struct jsl_runner__vm *vm);
 
 #endif

@@ -62,11 +62,11 @@ class Shares(unittest.TestCase):
         self.addCleanup(small.connect().begin("POST", "/fn/idle").close)
         wait_for("the weights", lambda: 250 in weights() and weights().count(25) == 2)
 
-    def test_only_c1_keeps_its_priority_in_a_ready_server(self) -> None:
+    def test_the_jit_compilers_have_priority_in_a_ready_server(self) -> None:
         api.ok("PUT", "/functions/site", {"source": SERVER, "server": True})
         if not weights():
             self.skipTest("no control groups for the CPU")
-        expected = {("C1 CompilerThre", 5), ("C2 CompilerThre", 15), ("HTTP-Dispatcher", 15)}
+        expected = {("C1 CompilerThre", 5), ("C2 CompilerThre", 10), ("HTTP-Dispatcher", 15)}
         wait_for("the priorities", nice_values, expected.issubset)
 
 
