@@ -110,18 +110,20 @@ final class ServerRequest {
 
 	private void put(String text) throws Invalid {
 		for (int i = 0; i < text.length(); i++)
-			put((byte)text.charAt(i));
+			head[length++] = check((byte)text.charAt(i));
 	}
 
 	private void put(byte[] bytes, int from, int to) throws Invalid {
 		for (int i = from; i < to; i++)
-			put(bytes[i]);
+			check(bytes[i]);
+		System.arraycopy(bytes, from, head, length, to - from);
+		length += to - from;
 	}
 
-	private void put(byte b) throws Invalid {
+	private static byte check(byte b) throws Invalid {
 		if (b == '\r' || b == '\n')
 			throw new Invalid();
-		head[length++] = b;
+		return b;
 	}
 
 	private void endLine() {

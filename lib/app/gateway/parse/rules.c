@@ -3,6 +3,7 @@
 
 #include "config.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,11 +17,15 @@
 #define DIGITS	  "0123456789"
 #define ALNUM	  DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
+/* Each call of a function passes here, and strspn() would first build a table. */
 bool jsl_fields_is_name(const char *text)
 {
-	size_t len = strspn(text, ALNUM "._-");
+	size_t len = 0;
 
-	return strspn(text, ALNUM) > 0 && len <= JSL_FIELDS_NAME_MAX && text[len] == '\0';
+	while (isalnum((unsigned char)text[len]) ||
+	       (len > 0 && text[len] != '\0' && strchr("._-", text[len]) != NULL))
+		len++;
+	return len > 0 && len <= JSL_FIELDS_NAME_MAX && text[len] == '\0';
 }
 
 bool jsl_fields_is_label(const char *text)
