@@ -4,18 +4,19 @@
 
     services.py [-n ROUNDS] [-i SECONDS] [PART...]      (5 rounds of 2 s; all parts)
 
-Run by make bench-services; needs wrk, a JDK, PostgreSQL with its JDBC driver, and Tomcat's
-embedded jars. One peer and a gateway. The systems take turns after a warm-up, and a figure is
-the median of the rounds. The parts:
+Run by make bench-services; needs wrk, nginx, a JDK, PostgreSQL with its JDBC driver, and
+Tomcat's embedded jars. One peer and a gateway. The systems take turns after a warm-up, and a figure
+is the median of the rounds. The parts:
 
     database  a handler sends `select 1` over one kept connection, and measures each query.
               Beside it, the same class in the JDK's server, without a sandbox
     server    wrk with 64 connections and with one calls a jar with Tomcat: as a function with
-              "server": true, and as `java -jar`
+              "server": true, and as `java -jar` with and without nginx in front
     startup   examples/spring-boot, which Maven builds: the time until its first response, and its
               resident memory then. As a function without an instance, and as `java -jar`. Also the
               time from `jsl-client deploy`, with the upload of a new jar, to the first response
-    spring    the same load as for `server` on that application, and its memory afterwards
+    spring    the same load as for `server` on that application, and its memory afterwards. Before
+              that, the time under load until a new JVM has 80% of its full rate
 """
 
 import argparse
@@ -33,12 +34,14 @@ import lab
 import wrk
 from fixture import BIN, exit_on_signals, wait_for
 from functions import load, parse_arguments, print_loads, timed_ms, verdict, wait_for_archives
-from functions_systems import Bare, Cluster, Server
+from functions_systems import Bare, Cluster, Server, memory_mb
+from nginx import FOR_REQUESTS, start_in_front_of
 
 TESTS = Path(__file__).resolve().parent.parent / "tests/integration"
 DRIVER = "/usr/share/java/postgresql.jar"
 DATABASE_PORT, PASSWORD = 29603, "benchmark"
 WARM_UP_STEPS, STEP_S, IDLE_JIT_S = 30, 10, 0.5
+RAMP_STEPS, RAMP_STEP_S, WARM_SHARE = 36, 5, 0.8
 SPRING_HEAP_MB, SPRING_PATH = 256, "/actuator/health"
 SPRING_IN_MEMORY = "--spring.profiles.active=memory"  # instead of a database file on a volume
 QUERIES = """import com.sun.net.httpserver.*;
@@ -74,7 +77,7 @@ public class Hello implements HttpHandler {
     }
 }
 """ % (DATABASE_PORT, PASSWORD)
-ALONE, INSIDE = "without jsl", "jsl"
+ALONE, PROXIED, INSIDE = "without jsl", "behind nginx", "jsl"
 
 
 def upload(cluster: Cluster, path: str | Path) -> str:
@@ -128,17 +131,43 @@ def warm_up(name: str, server: Server, path: str) -> None:
     raise SystemExit(f"services.py: the JIT compiler is still busy ({name})")
 
 
-def compare_rates(args: argparse.Namespace, cluster: Cluster,
-                  runs: dict[str, tuple[Server, str]]) -> float:
-    """Prints the figures, and returns the rate on jsl as a share of the rate without it."""
+def ramp_up(name: str, server: Server, path: str) -> list[float]:
+    """Returns the rate in each step under full load, and leaves the JIT compiler idle."""
+    rates = []
+    for _ in range(RAMP_STEPS):
+        before = server.cpu_times()
+        rates.append(wrk.run(RAMP_STEP_S, 64, server.url(path))["rate"])
+        if server.jit_cpu_s_since(before) < IDLE_JIT_S / STEP_S:
+            break
+    lab.say(f"calls/s in steps of {RAMP_STEP_S} s, {name}: {[round(rate) for rate in rates]}")
+    warm_up(name, server, path)
+    return rates
+
+
+def report_ramps(ramps: dict[str, list[float]], full: dict[str, float]) -> None:
+    seconds = {}
+    lab.row(f"until {WARM_SHARE:.0%} of the full rate", "s")
+    for name, rates in ramps.items():
+        warm = [n for n, rate in enumerate(rates, 1) if rate >= WARM_SHARE * full[name]]
+        seconds[name] = min(warm, default=len(rates)) * RAMP_STEP_S
+        lab.row(name, f"{'' if warm else 'over '}{seconds[name]}")
+        if name == INSIDE and not warm:
+            return
+    verdict("warm-up / java -jar", seconds[INSIDE] / seconds[ALONE], None, 0.5, most=True)
+
+
+def with_nginx(alone: Server, page: str) -> dict[str, tuple[Server, str]]:
+    return {ALONE: (alone, page),
+            PROXIED: (start_in_front_of(alone, FOR_REQUESTS, page), f"/fn/app{page}")}
+
+
+def compare_rates(args: argparse.Namespace,
+                  runs: dict[str, tuple[Server, str]]) -> dict[str, float]:
+    """Prints the figures of warm servers, and returns their rates."""
     if len({server.ok("GET", path).data for server, path in runs.values()}) != 1:
-        raise SystemExit("services.py: the two servers give different answers")
-    wait_for_archives(cluster)  # or their building would fall into the rounds
-    for name, run in runs.items():
-        warm_up(name, *run)
+        raise SystemExit("services.py: the servers give different answers")
     rounds = [{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)]
-    mid = print_loads(rounds)
-    return mid[INSIDE]["rate"] / mid[ALONE]["rate"]
+    return {name: figures["rate"] for name, figures in print_loads(rounds).items()}
 
 
 def tomcat(args: argparse.Namespace) -> None:
@@ -147,13 +176,16 @@ def tomcat(args: argparse.Namespace) -> None:
     subprocess.run(["bash", "-ec", '. "$0"; tomcat_jar "$1"', TESTS / "servers/tomcat_jar.sh", jar],
                    check=True)
     alone.lab.start("java", ["env", f"PORT={alone.port}", "java", "-jar", jar], alone.dir)
-    alone.wait_until_up()
+    wait_for_archives(cluster)  # or their building would fall into the rounds
     cluster.ok("PUT", "/functions/shop", {"archive": upload(cluster, jar), "server": True})
-    runs: dict[str, tuple[Server, str]] = {ALONE: (alone, "/"), INSIDE: (cluster, "/fn/shop/")}
-    ratio = compare_rates(args, cluster, runs)
+    runs = with_nginx(alone, "/") | {INSIDE: (cluster, "/fn/shop/")}
+    for name, run in runs.items():
+        warm_up(name, *run)
+    rates = compare_rates(args, runs)
     alone.close()
     cluster.close()
-    verdict("rate / Tomcat alone", ratio, 0.4, None)
+    verdict("rate / Tomcat alone", rates[INSIDE] / rates[ALONE], 0.4, None)
+    verdict("rate / Tomcat behind nginx", rates[INSIDE] / rates[PROXIED], 0.9, 1.2)
 
 
 @functools.cache
@@ -216,14 +248,21 @@ def spring_startup(args: argparse.Namespace) -> None:
 
 def spring(args: argparse.Namespace) -> None:
     cluster, alone = Cluster(1), Server(29601)
+    wait_for_archives(cluster)
     start_spring(alone)
-    runs = {ALONE: (alone, SPRING_PATH), INSIDE: (cluster, deploy_spring(cluster))}
-    ratio = compare_rates(args, cluster, runs)
-    alone_mb, inside_mb = alone.memory_mb("Rss"), cluster.largest_sandbox_mb()
+    java = alone.pids()
+    runs = with_nginx(alone, SPRING_PATH)
+    ramps = {ALONE: ramp_up(ALONE, *runs[ALONE])}
+    warm_up(PROXIED, *runs[PROXIED])
+    runs[INSIDE] = cluster, deploy_spring(cluster)
+    ramps[INSIDE] = ramp_up(INSIDE, *runs[INSIDE])
+    rates = compare_rates(args, runs)
+    report_ramps(ramps, rates)
+    alone_mb, inside_mb = memory_mb(java, "Rss"), cluster.largest_sandbox_mb()
     alone.close()
     cluster.close()
     lab.row("resident MB: without jsl, jsl", f"{alone_mb:.0f}", f"{inside_mb:.0f}")
-    verdict("rate / java -jar", ratio, None, 0.8)
+    verdict("rate / java -jar", rates[INSIDE] / rates[ALONE], None, 0.9)
     verdict("memory / java -jar", inside_mb / alone_mb, 1.1, None, most=True)
 
 

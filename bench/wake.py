@@ -143,7 +143,7 @@ def first(args: argparse.Namespace) -> None:
     for name, values in times.items():
         lab.row(name, *(f"{value:.0f}" for value in (ms[name], min(values), max(values))))
     lab.row("image in MB", f"{lab.percentile(images, 50):.0f}")
-    verdict("java -jar / wake", ms[PLAIN] / ms[WAKE], 20, 60)
+    verdict("java -jar / wake", ms[PLAIN] / ms[WAKE], 40, 100)
     verdict("MB of a sleeping instance", lab.percentile(memory, 50), 10, 4, most=True)
 
 
