@@ -26,6 +26,8 @@ HANDLER_SETTINGS: dict[str, object] = {
 APPLICATION_SETTINGS: dict[str, object] = {
     "domains": ["shop.test"], "hibernate": True, "jvm_options": ["-Dstage=kept"],
     "limits": {"disk_mb": 64}, "max_body_mb": 10, "services": ["shop"], "stream": True}
+PROTECTED_SETTINGS: dict[str, object] = {
+    "access": "public", "access_log": True, "schedule": "0 0 29 2 *", "time_zone": "Europe/Berlin"}
 
 
 class Gateway(Client):
@@ -54,6 +56,7 @@ class Ledger:
     deleted: list[str] = field(default_factory=list)  # ids of jobs
     files: dict[str, str] = field(default_factory=dict)  # their texts, by SHA-256
     answers: dict[str, dict[str, Any]] = field(default_factory=dict)  # lasting fields, by path
+    passwords: dict[str, str] = field(default_factory=dict)  # by the name of a function
 
     def note(self, job: dict[str, Any]) -> str:
         self.jobs[job["id"]] = {name: job[name] for name in JOB_FIELDS}
@@ -117,6 +120,17 @@ class Ledger:
                 name: stored[name] for name in ("key", "request", *fields) if name in stored}
         gateway.ok("GET", "/fn/shop/")
 
+    def add_protected(self, gateway: Gateway) -> None:
+        """Stores a password and other fields of store format 4. This needs a real JDK."""
+        path = "/functions/club"
+        gateway.store("PUT", path, {"source": HANDLER_CODE, "env": {"A": "b"}, "plain_env": ["A"]}
+                      | PROTECTED_SETTINGS)
+        self.passwords["club"] = secrets.token_hex(8)
+        gateway.store("PUT", path + "/password", {"password": self.passwords["club"]})
+        stored = gateway.get(path)
+        self.answers[path] = {
+            name: stored[name] for name in ("has_password", "request", *PROTECTED_SETTINGS)}
+
     def add_key(self, gateway: Gateway) -> str:
         def made() -> bool:  # A repeated request finds the key, and gets no secret.
             names.append("key-" + secrets.token_hex(4))
@@ -161,6 +175,9 @@ class Ledger:
         for path, fields in self.answers.items():
             now = gateway.get(path)
             expect(fields.items() <= now.items(), f"{fields} has become {now}")
+        for name, password in self.passwords.items():
+            answer = gateway.with_password(password).retry("GET", f"/fn/{name}/")
+            expect(answer.status == 204, f"the password of {name} gets {answer}")
         for name, secret in self.keys.items():
             key = gateway.with_token(secret).get("/about")["key"]
             expect((key["name"], key["share"]) == (name, 7), f"the key {name} has become {key}")

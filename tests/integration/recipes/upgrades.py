@@ -3,7 +3,8 @@
 
 stored/VERSION.tar.xz has the data directories of a cluster of that version, its configuration, and
 a ledger of their contents. From 0.3.0 on it also has a backup, and from 0.4.0 on function logs, a
-saved login and a project. The scenario `keep` makes that file; see doc/internals/releasing.md.
+saved login and a project. From 0.5.0 on it has a volume with snapshots. The scenario `keep` makes
+that file; see doc/internals/releasing.md.
 """
 
 import copy
@@ -17,6 +18,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 
+import stored_volume
 from backups import restore_at
 from fixture import BIN, SOURCE, expect, release_programs, wait_for
 from ledger import Ledger
@@ -26,6 +28,7 @@ from scenario import GATEWAY_SECTION, Scenario, orders, scenario
 STORED = SOURCE / "tests/integration/recipes/stored"
 BACKUP = "10.0.0.99/root/jsl.backup"  # where the recipe "Make a backup" leaves it
 LOGS = "*/var/lib/jsl/function-logs-*"
+VOLUMES = "*/var/lib/jsl/volumes"
 PROJECT = "10.0.0.99/root/project"
 IN_PROJECT = """unset JSL_GATEWAY JSL_TOKEN_FILE
 mkdir -p root/project; cd root/project; export JSL_CONFIG_DIR="$PWD/.logins"
@@ -109,10 +112,10 @@ def use_log_and_project(s: Scenario) -> None:
 @scenario(version=RELEASED)
 def stored(s: Scenario, version: str) -> None:
     """This build opens the files of a release. All that they had is there, and epochs go on."""
-    subprocess.run(["tar", "--no-same-owner", "-xf", STORED / f"{version}.tar.xz"], cwd=s.top,
-                   check=True)
+    subprocess.run(["tar", "-xf", STORED / f"{version}.tar.xz"], cwd=s.top, check=True)
     facts = json.loads((s.top / "facts.json").read_text())
     voters, s.ledger = facts["voters"], Ledger(**copy.deepcopy(facts["ledger"]))
+    has_volume = any(s.top.glob(VOLUMES))
     if has_project := (s.top / PROJECT).exists():
         s.use_real_jdk()
     s.set_up([*s.nodes(voters + "G"), s.admin], facts["configuration"])
@@ -125,6 +128,8 @@ def stored(s: Scenario, version: str) -> None:
     s.check(voters)
     if has_project:
         use_log_and_project(s)
+    if has_volume:
+        stored_volume.check(s.gateway)
     s.check_after_power_cut(s.peers(voters))
     if (s.top / BACKUP).exists():
         s.ledger = Ledger(**facts["ledger"])
@@ -139,6 +144,8 @@ def fill_and_back_up(s: Scenario, voters: str) -> None:
     s.ledger.add_file(s.gateway)
     s.ledger.add_handler(s.gateway)
     s.ledger.add_application(s.gateway)
+    s.ledger.add_protected(s.gateway)
+    stored_volume.fill(s.gateway)
     s.admin.run(f"""jsl-client init project --concurrency 5 --memory-mb 128 --hibernate
         jsl-client login kept {s.gateway.url()} <../../etc/jsl/token""", IN_PROJECT)
     use_log_and_project(s)
@@ -155,6 +162,7 @@ def keep(s: Scenario) -> None:
     version = subprocess.check_output([BIN / PEER, "--version"], text=True).split()[-1]
     target = STORED / f"{version}.tar.xz"
     expect(not target.exists(), f"{target} exists, and must never change")
+    expect(os.getuid() == 0, "run this as root, so that the volume belongs to the user of the jobs")
     voters = "124"
     fill_and_back_up(s, voters)
     facts = {"voters": voters, "epoch": epoch(s, "1"), "ledger": dataclasses.asdict(s.ledger),
@@ -162,9 +170,10 @@ def keep(s: Scenario) -> None:
     s.end()
     (s.top / "facts.json").write_text(json.dumps(facts, indent=1))
     directories = [machine.data.relative_to(s.top) for machine in s.peers(voters)]
-    directories += [path.relative_to(s.top) for path in (s.top / PROJECT, *s.top.glob(LOGS))]
+    directories += [path.relative_to(s.top) for pattern in (PROJECT, LOGS, VOLUMES)
+                    for path in s.top.glob(pattern)]
     for journal in s.top.glob("*/var/lib/jsl/peer-*/journal-*"):
         subprocess.run(["fallocate", "--dig-holes", journal], check=True)
-    subprocess.run(["tar", "--sparse", "--sort=name", "--owner=0", "--group=0", "--numeric-owner",
+    subprocess.run(["tar", "--sparse", "--sort=name", "--numeric-owner",
                     "-cJf", target, "facts.json", BACKUP, *directories], cwd=s.top, check=True)
     print(f"note: {target.name} has {os.path.getsize(target)} bytes")
