@@ -6,7 +6,8 @@
 #
 # Machines 1 to 3 each run a voter and a gateway. Machine 4 is their client (rolling_client.sh), and
 # keeps the previous version until the cluster is upgraded. It is then upgraded with its default
-# configuration, and restores the backup that the previous version made.
+# configuration, uses its saved login and project, and restores the backup that the previous version
+# made.
 set -eu
 
 original=${1:?usage: rolling.sh TREE}
@@ -163,6 +164,7 @@ client check_contents
 client check_changes
 
 upgrade $CLIENT
+client check_project
 restore_backup
 client use 127.0.0.1
 wait_for "the restored cluster" client is_healthy

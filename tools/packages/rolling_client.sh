@@ -75,6 +75,35 @@ hand_in() {
 
 marks() { jsl results squares --json | jq -r '"\(.key) \(.attempts) \(.ok)"' | paste -sd ,; }
 
+# in_project COMMAND...: runs the client with nothing but the saved login and jsl.json.
+in_project() { (cd project && env -u JSL_TOKEN_FILE timeout 120 jsl-client "$@"); }
+
+create_project() {
+	mkdir project
+	cat >project/Greeter.java <<'END'
+public class Greeter implements com.sun.net.httpserver.HttpHandler {
+	public void handle(com.sun.net.httpserver.HttpExchange exchange) throws java.io.IOException {
+		System.out.println("logged " + new String(exchange.getRequestBody().readAllBytes()));
+		exchange.sendResponseHeaders(204, -1);
+	}
+}
+END
+	in_project login cluster "$(cat gateway)" <"$JSL_TOKEN_FILE"
+	in_project init greeter --concurrency 5
+	in_project deploy
+	echo 'before the upgrade' | in_project call greeter
+}
+
+check_project() {
+	[[ $(in_project logs greeter) = *'logged before the upgrade'* ]] || fail "the log is lost"
+	echo '// changed' >>project/Greeter.java
+	in_project deploy
+	same "the version and a setting of jsl.json" '2 5' "$(curl -sS -m 60 \
+		--oauth2-bearer "$(cat "$JSL_TOKEN_FILE")" "$(cat gateway)/functions/greeter" |
+		jq -r '"\(.version) \(.concurrency)"')"
+	echo "$(jsl-client --version) uses the login, the project and the log"
+}
+
 fill() {
 	local n student
 	build_handler
@@ -93,6 +122,7 @@ fill() {
 	hand_in first Square.java
 	hand_in second Twice.java
 	echo 12 | jsl submit --function square >finished.job
+	create_project
 	check_contents
 	jsl backup previous.backup
 }
@@ -177,6 +207,7 @@ finish_load() {
 }
 
 case ${1:-} in
-check_changes | check_contents | fill | finish_load | is_healthy | load | use | wait_for_load) "$@" ;;
+check_changes | check_contents | check_project | fill) "$@" ;;
+finish_load | is_healthy | load | use | wait_for_load) "$@" ;;
 *) fail "no step '${1:-}'" ;;
 esac

@@ -4,7 +4,7 @@
 #
 # "before" uses the previous version as an operator and a programmer do. It sets a secret, a token
 # and limits, runs Java programs, stores jobs, functions and keys, and compiles C programs. One job
-# runs during the upgrade, and one waits behind it.
+# runs during the upgrade, and one waits behind it. A client keeps storing jobs meanwhile.
 # "after" checks that all of these still work unchanged, that records and logs go on, and that the
 # cluster stores more.
 set -eu
@@ -184,6 +184,35 @@ check_functions() {
 	same "the next version" echo@3 "$(as_customer deploy echo Echo.java -- third)"
 }
 
+# Requests can fail while the only machine upgrades, but each accepted job must stay.
+load() {
+	for _ in $(seq 3000); do
+		[ ! -e stop ] || return 0
+		./previous-client submit --delay 1d Fails.java >>accepted || echo >>unaccepted
+		sleep 0.1
+	done
+}
+
+# wait_for_load: waits for ten more accepted jobs.
+wait_for_load() {
+	count=$(($(wc -l <accepted) + 10))
+	end=$(($(date +%s) + 60))
+	while [ "$(wc -l <accepted)" -lt $count ]; do
+		[ "$(date +%s)" -lt $end ] || fail "the load makes no progress"
+		sleep 0.2
+	done
+}
+
+check_load() {
+	wait_for_load
+	touch stop
+	while systemctl -q is-active jsl-load; do sleep 0.2; done
+	while read -r job; do
+		same "the accepted job $job" waiting "$(ask "/jobs/$job" | jq -r .status)"
+	done <accepted
+	echo "all $(wc -l <accepted) accepted jobs are kept; $(wc -l <unaccepted) were not accepted"
+}
+
 # grown FILE NOW: the epoch is higher than the one in the file.
 grown() {
 	[ "$2" -gt "$(cat "$1")" ] || fail "$1 went from '$(cat "$1")' to '$2'"
@@ -205,6 +234,9 @@ before() {
 	singleton_epoch >singleton.epoch
 	cp $log log
 	systemctl reset-failed jsl-peer jsl-gateway
+	touch accepted unaccepted
+	systemd-run -q --unit jsl-load sh "$0" load
+	wait_for_load
 }
 
 after() {
@@ -216,6 +248,7 @@ after() {
 	done
 	sha256sum --quiet -c configuration || fail "the configuration has changed"
 	cmp -n "$(wc -c <log)" log $log || fail "the log has lost lines"
+	check_load
 	check_unfinished_jobs
 	check_contents
 	check_ended_jobs
@@ -234,5 +267,6 @@ after() {
 case ${1:-} in
 before) before ;;
 after) after ;;
+load) load ;;
 *) fail "usage: upgraded.sh before|after" ;;
 esac
