@@ -21,7 +21,7 @@ IN_SNAPSHOT, LIVE = "the text in the snapshot", "the text after the snapshot"
 
 
 def wait_until_ready(gateway: Gateway) -> None:
-    wait_for("the volume", lambda: gateway.get(VOLUME),
+    wait_for("the volume", lambda: dict(gateway.get(VOLUME)),
              lambda volume: volume["state"] == "ready" and not volume.get("pending_snapshots"))
 
 
