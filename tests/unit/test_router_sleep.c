@@ -465,7 +465,54 @@ START_TEST(w2_a_call_returns_in_time_for_a_start_that_has_not_begun)
 }
 END_TEST
 
-SUITE_MAIN("router_sleep", w2_an_estimate_alone_binds_no_call_to_a_start,
+/*
+ * Worker 1 stops after a handover to worker 2, which was starting at its last probe. The
+ * reply to that probe may still be under way. Returns the rank that the next call gets.
+ */
+static size_t rank_after_handover(bool late_reply)
+{
+	struct jsl_router_call running, c;
+	struct jsl_message_answer starting, stopped;
+	size_t rank;
+
+	begin_with_slow_instance(&running, STARTING, 8000);
+	starting = answer_of(0, 0);
+	w.states[2] = late_reply ? SILENT : STARTING;
+	w.now_us += SECOND_US / 5;
+	begin_call(&c); /* it searches, because worker 1 is full */
+	jsl_router_cancel(w.router, &c);
+
+	w.now_us += SECOND_US / 100;
+	w.states[1] = EMPTY;
+	w.states[2] = RUNNING;
+	stopped = answer_of(1, 0);
+	ck_assert(jsl_router_answered(w.router, w.now_us, &running, &stopped));
+	begin_call(&c);
+	if (late_reply) {
+		jsl_router_probed(w.router, w.now_us, w.members[2].id, w.version.number,
+				  &starting);
+		take_actions();
+	}
+	rank = end_call(&c);
+	end(0, 0);
+	return rank;
+}
+
+START_TEST(w2_a_recent_probe_does_not_hide_a_successor)
+{
+	ck_assert_uint_eq(rank_after_handover(false), 2);
+}
+END_TEST
+
+START_TEST(w2_a_late_reply_does_not_hide_a_successor)
+{
+	ck_assert_uint_eq(rank_after_handover(true), 2);
+}
+END_TEST
+
+SUITE_MAIN("router_sleep", w2_a_recent_probe_does_not_hide_a_successor,
+	   w2_a_late_reply_does_not_hide_a_successor,
+	   w2_an_estimate_alone_binds_no_call_to_a_start,
 	   w2_a_call_waits_for_a_slow_start_only_as_its_last_chance,
 	   w2_a_call_returns_in_time_for_a_start_that_has_not_begun,
 	   a_new_gateway_finds_the_sleeper_and_stays_there,

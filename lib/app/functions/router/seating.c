@@ -502,11 +502,21 @@ static void review(struct jsl_seating *s, uint64_t now_us)
 
 /* ---- answers ---- */
 
+/* W16. An instance stops once its successor is ready, so a search must ask again. */
+static void outdate_probes(struct jsl_seating *s, const struct jsl_seat *vacated)
+{
+	for (size_t i = 0; i < s->n_seats; i++)
+		if (s->seats[i] != vacated)
+			s->seats[i]->outdated = true;
+}
+
 static void learn_room(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *seat,
 		       const struct jsl_message_answer *a)
 {
 	enum claim claim = claim_of(s, seat);
 
+	if (seat->ready > 0 && a->ready == 0 && JSL_RULE(W2_OUTDATED))
+		outdate_probes(s, seat);
 	seat->heard_us = now_us;
 	seat->instances = a->instances;
 	seat->ready = a->ready;
@@ -653,9 +663,10 @@ void jsl_seating_probe(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *
 		       uint32_t wanted)
 {
 	if (seat->probing || !jsl_roster_takes_probes(seat->worker) ||
-	    (now_us < seat->next_probe_us && wanted <= seat->wanted))
+	    (now_us < seat->next_probe_us && wanted <= seat->wanted && !seat->outdated))
 		return;
 	seat->probing = true;
+	seat->outdated = false;
 	seat->wanted = wanted;
 	seat->probed_us = now_us;
 	jsl_list_push_back(&s->roster->probes, &seat->due);
@@ -673,6 +684,7 @@ void jsl_seating_probed(struct jsl_seating *s, uint64_t now_us, uint64_t worker,
 			const struct jsl_message_answer *answer)
 {
 	struct jsl_seat *seat = seat_of(s, worker);
+	uint64_t heard_us;
 
 	if (seat == NULL)
 		return;
@@ -684,9 +696,12 @@ void jsl_seating_probed(struct jsl_seating *s, uint64_t now_us, uint64_t worker,
 		forget_sleeper(s, seat);
 		return;
 	}
+	heard_us = seat->heard_us;
 	learn_room(s, now_us, seat, answer);
 	if (answer->kind == JSL_ANSWER_REFUSED)
 		learn_refusal(s, now_us, seat, answer);
+	if (seat->outdated) /* this reply must not end a search */
+		seat->heard_us = heard_us;
 	rank(s, seat);
 }
 

@@ -53,6 +53,7 @@ struct jsl_seat {
 	/* Its last probe. */
 	struct jsl_list due; /* in the roster's `probes`, or alone */
 	bool probing;	     /* the probe is due or under way */
+	bool outdated; /* another seat has lost its instances since the probe began */
 	uint32_t wanted;
 	uint64_t probed_us, next_probe_us;
 
