@@ -15,6 +15,7 @@ debian_files = \
 	debian/jsl-common.prerm \
 	debian/jsl-gateway.default \
 	debian/jsl-gateway.install \
+	debian/jsl-gateway.lintian-overrides \
 	debian/jsl-gateway.postinst \
 	debian/jsl-peer.default \
 	debian/jsl-peer.install \
