@@ -3,8 +3,7 @@
 # disaster.sh TREE DEBS: a machine with Keycloak on a volume is destroyed, and new machines restore it
 # by doc/operations/production.md. Each machine is a new copy of a Debian tree that has systemd, and
 # gets only /srv/elsewhere from its predecessor. The tests are in disaster_page.sh.
-#
-# The part with a remote repository needs weed, the S3 server of SeaweedFS, in PATH.
+# S3Proxy serves the remote repository.
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -23,12 +22,16 @@ replace_machine() {
 	mv "$tmp/elsewhere" "$tree/srv"
 }
 
-apps=$here/../../tests/apps
-keycloak=$(PYTHONPATH=$here/../../tests/lib python3 "$apps/maven.py" "$apps/keycloak")
-weed=$(command -v weed) || echo "SKIPPED: the remote repository, because weed is not installed"
+# download PROJECT: prints the directory in which Maven has built that project of tests/apps.
+download() {
+	PYTHONPATH=$here/../../tests/lib python3 -B "$here/../../tests/apps/maven.py" \
+		"$here/../../tests/apps/$1"
+}
+
+keycloak=$(download keycloak)
+products=$(download products)
 prepare_for_pages "$1" "$debs"
-cp "$here/../../doc/guides/products.md" "$tree/root/jsl"
-[ -z "$weed" ] || cp "$weed" "$tree/usr/local/bin"
+cp "$here/../../doc/guides/products.md" "$products/target/s3proxy.jar" "$tree/root/jsl"
 cp -a "$tree" "$tmp/new"
 cp -a "$keycloak"/target/keycloak-*/ "$tree/srv/keycloak"
 mkdir "$tree/srv/elsewhere"
@@ -36,6 +39,5 @@ mkdir "$tree/srv/elsewhere"
 run_stage /root/jsl/disaster_page.sh first_machine
 replace_machine
 run_stage /root/jsl/disaster_page.sh machine_with_the_daily_backup
-[ -n "$weed" ] || exit 0
 replace_machine
 run_stage /root/jsl/disaster_page.sh machine_with_the_remote_repository

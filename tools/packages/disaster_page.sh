@@ -47,15 +47,19 @@ back_up() {
 }
 
 start_s3() {
-	echo '{"identities": [{"name": "jsl", "actions": ["Admin", "Read", "Write", "List"],
-		"credentials": [{"accessKey": "jsl-key", "secretKey": "jsl-secret"}]}]}' >/tmp/s3.json
+	cat >/tmp/s3proxy.conf <<END
+s3proxy.endpoint=$s3
+s3proxy.authorization=aws-v2-or-v4
+s3proxy.identity=jsl-key
+s3proxy.credential=jsl-secret
+jclouds.provider=filesystem
+jclouds.filesystem.basedir=$elsewhere/s3
+END
 	printf 'AWS_ACCESS_KEY_ID=jsl-key\nAWS_SECRET_ACCESS_KEY=jsl-secret\n' >/home/ada/s3.env
 	mkdir -p $elsewhere/s3
-	weed server -dir $elsewhere/s3 -ip 127.0.0.1 -filer.port 8334 -volume.port 8335 \
-		-master.telemetry=false -master.volumeSizeLimitMB 64 -volume.max 100 \
-		-s3 -s3.config /tmp/s3.json >/tmp/weed.log 2>&1 &
+	java -jar $here/s3proxy.jar --properties /tmp/s3proxy.conf >/tmp/s3proxy.log 2>&1 &
 	curl -s --retry 60 --retry-delay 1 --retry-connrefused -o /dev/null $s3 ||
-		{ tail /tmp/weed.log; false; }
+		{ tail /tmp/s3proxy.log; false; }
 }
 
 the_daily_backup_has_one_current_copy() {
@@ -104,8 +108,7 @@ restore_from() {
 first_machine() {
 	add_user
 	run install_and_log_in deploy_keycloak the_daily_backup_has_one_current_copy
-	! command -v weed >/dev/null ||
-		run setup_checks_the_repository the_remote_repository_gets_later_changes
+	run setup_checks_the_repository the_remote_repository_gets_later_changes
 }
 
 machine_with_the_daily_backup() {
