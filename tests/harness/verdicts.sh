@@ -82,7 +82,13 @@ expect 0 '^dist .* ok$' --release --resume dist
 one_test() { script tests/one.sh "$(printf '# test-tags: check\n%s' "$1")"; }
 
 script bin/make "case \$* in *distcheck* | *run-tests*one*) cd \$3; python3 -m testrun run one ;; esac"
-for test in 'exit 77' 'echo SKIPPED: no fonts' 'exit 1'; do
+cat >build/plain/skipping.py <<'END'
+import unittest
+class Fonts(unittest.TestCase):
+    def test_text(self): self.skipTest("no fonts")
+    def test_lines(self): pass
+END
+for test in 'exit 77' 'echo SKIPPED: no fonts' 'python3 -m unittest skipping' 'exit 1'; do
 	one_test "$test"
 	expect 1 '^distcheck .*FAILED' --release distcheck
 done

@@ -21,6 +21,7 @@ RESULTS = Path("tests/results")  # a line for each test: verdict, seconds, CPU s
 REASONS = Path("tests/results.failed")
 FAILING = Path("tests/failing")  # the tests that have not passed since they failed
 CAUSE = re.compile(r"^(FAILED|FAIL|ERROR|SUMMARY)\b|:\d+:[FE]:|^==\d+==ERROR|runtime error")
+UNITTEST_SKIPS = re.compile(r"OK \(skipped=(\d+)")
 SLOWEST = 10
 
 
@@ -30,6 +31,14 @@ def log_of(test: Test) -> Path:
 
 def failing() -> set[str]:
     return set(FAILING.read_text().split()) if FAILING.exists() else set()
+
+
+def skipped_parts(lines: list[str]) -> list[str]:
+    """Returns what the log of a passed test says about skipped checks, without repetitions."""
+    parts = [line for line in lines if line.startswith("SKIPPED: ")]
+    parts += [f"SKIPPED: {summary[1]} of its unittest cases"
+              for line in lines if (summary := UNITTEST_SKIPS.match(line))]
+    return list(dict.fromkeys(parts))
 
 
 def read_durations(path: Path) -> dict[str, float]:
@@ -64,7 +73,7 @@ class Report:
         names = failing()
         if outcome.verdict == "PASS":
             names.discard(test.name)
-            for line in dict.fromkeys(line for line in lines if line.startswith("SKIPPED: ")):
+            for line in skipped_parts(lines):
                 print(f"    a part of {test.name}: {line}")
         elif outcome.verdict == "FAIL":
             names.add(test.name)
