@@ -40,7 +40,8 @@ from nginx import FOR_REQUESTS, start_in_front_of
 TESTS = Path(__file__).resolve().parent.parent / "tests/integration"
 DRIVER = "/usr/share/java/postgresql.jar"
 DATABASE_PORT, PASSWORD = 29603, "benchmark"
-WARM_UP_STEPS, STEP_S, IDLE_JIT_S = 30, 10, 0.5
+WARM_UP_STEPS, STEP_S = 30, 10
+IDLE_JIT_SHARE = 0.01  # of a core
 RAMP_STEPS, RAMP_STEP_S, WARM_SHARE = 36, 5, 0.8
 SPRING_HEAP_MB, SPRING_PATH = 256, "/actuator/health"
 SPRING_IN_MEMORY = "--spring.profiles.active=memory"  # instead of a database file on a volume
@@ -119,15 +120,19 @@ def warm_up(name: str, server: Server, path: str) -> None:
 
     A fixed time would favour `java -jar`, which goes on compiling during the function's turns,
     while an idle function is frozen. The steps with one connection leave a core to the compiler.
+    The compiler works in bursts, so two steps in a row must be quiet.
     """
+    was_idle = False
     for _ in range(WARM_UP_STEPS):
         before = server.cpu_times()
         rate = wrk.run(STEP_S, 64, server.url(path))["rate"]
         wrk.run(STEP_S, 1, server.url(path))
         jit_s = server.jit_cpu_s_since(before)
         lab.say(f"warm-up, {name}: {rate:.0f} calls/s, {jit_s:.1f} s in the JIT compiler")
-        if jit_s < IDLE_JIT_S:
+        is_idle = jit_s < IDLE_JIT_SHARE * 2 * STEP_S
+        if is_idle and was_idle:
             return
+        was_idle = is_idle
     raise SystemExit(f"services.py: the JIT compiler is still busy ({name})")
 
 
@@ -137,18 +142,19 @@ def ramp_up(name: str, server: Server, path: str) -> list[float]:
     for _ in range(RAMP_STEPS):
         before = server.cpu_times()
         rates.append(wrk.run(RAMP_STEP_S, 64, server.url(path))["rate"])
-        if server.jit_cpu_s_since(before) < IDLE_JIT_S / STEP_S:
+        if server.jit_cpu_s_since(before) < IDLE_JIT_SHARE * RAMP_STEP_S:
             break
     lab.say(f"calls/s in steps of {RAMP_STEP_S} s, {name}: {[round(rate) for rate in rates]}")
     warm_up(name, server, path)
     return rates
 
 
-def report_ramps(ramps: dict[str, list[float]], full: dict[str, float]) -> None:
+def report_ramps(ramps: dict[str, list[float]], rounds: dict[str, list[float]]) -> None:
     seconds = {}
     lab.row(f"until {WARM_SHARE:.0%} of the full rate", "s")
     for name, rates in ramps.items():
-        warm = [n for n, rate in enumerate(rates, 1) if rate >= WARM_SHARE * full[name]]
+        full = lab.percentile(rounds[name], 50)
+        warm = [n for n, rate in enumerate(rates, 1) if rate >= WARM_SHARE * full]
         seconds[name] = min(warm, default=len(rates)) * RAMP_STEP_S
         lab.row(name, f"{'' if warm else 'over '}{seconds[name]}")
         if name == INSIDE and not warm:
@@ -162,12 +168,21 @@ def with_nginx(alone: Server, page: str) -> dict[str, tuple[Server, str]]:
 
 
 def compare_rates(args: argparse.Namespace,
-                  runs: dict[str, tuple[Server, str]]) -> dict[str, float]:
-    """Prints the figures of warm servers, and returns their rates."""
+                  runs: dict[str, tuple[Server, str]]) -> dict[str, list[float]]:
+    """Prints the figures of warm servers, and returns their rates in each round."""
     if len({server.ok("GET", path).data for server, path in runs.values()}) != 1:
         raise SystemExit("services.py: the servers give different answers")
     rounds = [{name: load(*run, args.i) for name, run in runs.items()} for _ in range(args.n)]
-    return {name: figures["rate"] for name, figures in print_loads(rounds).items()}
+    print_loads(rounds)
+    return {name: [r[name]["rate"] for r in rounds] for name in runs}
+
+
+def ratio_to(other: str, rates: dict[str, list[float]]) -> float:
+    """Compares within each round, because the machine's speed varies between rounds."""
+    ratios = [ours / theirs for ours, theirs in zip(rates[INSIDE], rates[other])]
+    low, median, high = (lab.percentile(ratios, p) for p in (25, 50, 75))
+    lab.say(f"jsl / {other}: {median:.2f}, with the quartiles {low:.2f} and {high:.2f}")
+    return median
 
 
 def tomcat(args: argparse.Namespace) -> None:
@@ -184,8 +199,8 @@ def tomcat(args: argparse.Namespace) -> None:
     rates = compare_rates(args, runs)
     alone.close()
     cluster.close()
-    verdict("rate / Tomcat alone", rates[INSIDE] / rates[ALONE], 0.4, None)
-    verdict("rate / Tomcat behind nginx", rates[INSIDE] / rates[PROXIED], 0.9, 1.2)
+    verdict("rate / Tomcat alone", ratio_to(ALONE, rates), 0.4, None)
+    verdict("rate / Tomcat behind nginx", ratio_to(PROXIED, rates), 0.9, 1.2)
 
 
 @functools.cache
@@ -262,7 +277,7 @@ def spring(args: argparse.Namespace) -> None:
     alone.close()
     cluster.close()
     lab.row("resident MB: without jsl, jsl", f"{alone_mb:.0f}", f"{inside_mb:.0f}")
-    verdict("rate / java -jar", rates[INSIDE] / rates[ALONE], None, 0.9)
+    verdict("rate / java -jar", ratio_to(ALONE, rates), None, 0.9)
     verdict("memory / java -jar", inside_mb / alone_mb, 1.1, None, most=True)
 
 
