@@ -32,7 +32,7 @@ await test("an application opens on its state, link, traffic, memory, volume and
 	await figure(page, /^Volume\d.*of 8 MB · ready/);
 	await sees(page, "#fn-traffic [aria-description*='Median from']");
 	for (let i = 1; i <= 12; i++) await (await fetch(`${OPEN_URL}/fn/wiki/%3Cb%3E${i}`)).text();
-	await sees(page, "#fn-tail", "GET /<b>12");
+	await sees(page, "#fn-tail div", /GET \/<b>12$/);
 	assert.equal(await page.locator("#fn-tail div").count(), 10);
 	await figure(page, /^Memory[1-9]\d* MBheap: \d+ MB of [1-9]\d* MB/);
 	await auditWidths(page);
@@ -50,7 +50,7 @@ await test("the link is offered only where a browser can follow it", async () =>
 	assert.equal(await openApplication(await open(`${OPEN_URL}/#functions/wiki`)), `${OPEN_URL}/fn/wiki/`);
 
 	// Each part of the overview is due for a refresh before the console knows the new user.
-	await locked.route("**/about", route => setTimeout(() => route.continue().catch(() => {}), 1500));
+	await locked.route("**/about", route => setTimeout(() => route.continue().catch(() => {}), 3500));
 	await press(locked, "API key");
 	await enterKey(locked, "another API key", (await api("PUT", "keys/reader", {})).secret);
 	await sees(locked, "#fn-request");

@@ -2,6 +2,7 @@
 // The charts of one history of the gateway. They ask for it only while they are displayed.
 import { json } from "../api.js";
 import { el, fillText } from "../dom.js";
+import { isSigningIn } from "../session.js";
 import { Chart } from "./chart.js";
 
 const REFRESH_MS = 2500; // half of a step
@@ -13,7 +14,7 @@ function repeatWhileDisplayed(element, work) {
 		if (running) return;
 		running = true;
 		while (element.clientWidth) {
-			if (!document.hidden) await work();
+			if (!document.hidden && !isSigningIn()) await work();
 			await new Promise(done => setTimeout(done, REFRESH_MS));
 		}
 		running = false;
