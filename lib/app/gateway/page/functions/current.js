@@ -4,9 +4,9 @@ import { json } from "../api.js";
 import { showForm } from "../dialog.js";
 import { $, notice } from "../dom.js";
 import { isAdmin, mayHost } from "../session.js";
+import { watch } from "../watch.js";
 import { Rollout, warningsOf } from "./rollout.js";
 import { pathOf } from "./routes.js";
-import { watch } from "./watch.js";
 
 /** @type {Follower} */
 let follower;

@@ -4,12 +4,12 @@ import { json } from "../api.js";
 import { $, el, fill, fillRows, fillText, row, small, wide } from "../dom.js";
 import { age, count, date, duration, megabytes, visible } from "../format.js";
 import { download } from "../transfer.js";
+import { watch } from "../watch.js";
 import { actions, usageMeter } from "./controls.js";
 import { current } from "./current.js";
 import { hasInstances } from "./kinds.js";
 import { closeProfile, profile } from "./profile.js";
 import { pathOf } from "./routes.js";
-import { watch } from "./watch.js";
 
 const TONES = {
 	idle: "good",

@@ -3,13 +3,13 @@
 import { $, action, el, fillRows, row, small, wide } from "../dom.js";
 import { date } from "../format.js";
 import { owns } from "../session.js";
+import { watch } from "../watch.js";
 import { aliasMarks, callersOf } from "./controls.js";
 import { deployJar } from "./jar.js";
 import { kindName, takesCalls } from "./kinds.js";
 import { ownerName } from "./owner.js";
 import { problemMarks } from "./problems.js";
 import { listFunctions, mayUse, pageOf } from "./routes.js";
-import { watch } from "./watch.js";
 
 /** @type {ListedFunction[] | null} */
 let functions = null;

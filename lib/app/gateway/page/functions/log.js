@@ -4,9 +4,9 @@ import { json } from "../api.js";
 import { $, el, fillText } from "../dom.js";
 import { visible } from "../format.js";
 import { download } from "../transfer.js";
+import { watch } from "../watch.js";
 import { current } from "./current.js";
 import { pathOf } from "./routes.js";
-import { watch } from "./watch.js";
 
 const PAGE_LINES = 1000;
 const LINES_MAX = 2000;

@@ -4,6 +4,7 @@ import { hasKey, json } from "../api.js";
 import { $, el, fill, fillTail, fillText, small } from "../dom.js";
 import { count, size } from "../format.js";
 import { trafficGraphs } from "../graphs/function.js";
+import { watch } from "../watch.js";
 import { figure } from "./controls.js";
 import { current } from "./current.js";
 import { heapOf, loadInstances } from "./instances.js";
@@ -13,7 +14,6 @@ import { trafficFigures } from "./metrics.js";
 import { hostUrl, pageOf, pathOf, urlOf } from "./routes.js";
 import { stateOf } from "./state.js";
 import { volumeMeter } from "./volume.js";
-import { watch } from "./watch.js";
 
 const TAIL_LINES = 10;
 const NEEDS_KEY =

@@ -2,22 +2,19 @@
 // The charts of one history of the gateway. They ask for it only while they are displayed.
 import { json } from "../api.js";
 import { el, fillText } from "../dom.js";
-import { isSigningIn } from "../session.js";
+import { watch } from "../watch.js";
 import { Chart } from "./chart.js";
 
 const REFRESH_MS = 2500; // half of a step
 
-/** Runs work whenever the element appears, and repeats it until the element disappears. */
-function repeatWhileDisplayed(element, work) {
-	let running = false;
-	new ResizeObserver(async () => {
-		if (running) return;
-		running = true;
-		while (element.clientWidth) {
-			if (!document.hidden && !isSigningIn()) await work();
-			await new Promise(done => setTimeout(done, REFRESH_MS));
-		}
-		running = false;
+const isDisplayed = element => element.clientWidth > 0;
+
+/** Calls start whenever the element appears, but not when it only changes its size. */
+function onAppearing(element, start) {
+	let wasDisplayed = false;
+	new ResizeObserver(() => {
+		if (isDisplayed(element) && !wasDisplayed) start();
+		wasDisplayed = isDisplayed(element);
 	}).observe(element);
 }
 
@@ -31,18 +28,21 @@ export function graphs(path, options) {
 	const problem = el("p", { className: "card verdict bad", role: "status" });
 	const element = el("div", "graphs", problem, grid);
 
-	repeatWhileDisplayed(element, async () => {
-		try {
-			const samples = await json(path);
-			grid.hidden = false;
-			for (const chart of charts) chart.show(samples);
-			fillText(problem, "");
-		} catch (error) {
-			// The banner reports a silent gateway, and the last samples stay.
-			if (!error.status) return;
-			grid.hidden = true;
-			fillText(problem, `There are no graphs: ${error.message}`);
-		}
-	});
+	function show(samples) {
+		grid.hidden = false;
+		for (const chart of charts) chart.show(samples);
+		fillText(problem, "");
+	}
+
+	function fail(error) {
+		// The banner reports a silent gateway, and the last samples stay.
+		if (!error.status) return;
+		grid.hidden = true;
+		fillText(problem, `There are no graphs: ${error.message}`);
+	}
+
+	const isPaused = () => !isDisplayed(element);
+	const refresh = watch(element, () => json(path), show, fail, isPaused, REFRESH_MS);
+	onAppearing(element, refresh);
 	return element;
 }
