@@ -87,7 +87,9 @@ class Run(ExitStack):
         for process in self.processes:
             print(f"--- {process.output.stem}\n{process.last_lines()}")
         for name in self._functions():
-            print(f"--- function {name}", *self.log(name).splitlines()[-60:], sep="\n")
+            # One stack trace of Spring is long enough to hide the error that caused it.
+            lines = [line for line in self.log(name).splitlines() if not line.startswith("\tat ")]
+            print(f"--- function {name}", *lines[-60:], sep="\n")
 
     def _functions(self) -> list[str]:
         return [item["name"] for item in self.api.expect(200, "GET", "/functions")["functions"]]
