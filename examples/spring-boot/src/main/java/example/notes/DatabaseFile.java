@@ -6,8 +6,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * Makes commits durable. Unlike PostgreSQL, H2 writes a commit to its file with a delay and does
- * not sync it, so a crash could lose a note that the user has already seen.
+ * Makes commits durable. Unlike PostgreSQL, H2 does not sync a commit, so a power cut could lose
+ * a note that the user has already seen.
  */
 @Component
 class DatabaseFile {
