@@ -100,7 +100,10 @@ part() {
 		lintian --allow-root --fail-on error "$tree"/deb/*.changes
 		make -s -C "$tree" check-deb
 		;;
-	platforms) make -s -C "$tree" run-tests TESTS="${selection[*]}" ;;
+	platforms)
+		# A test that waits for its disk image looks idle, but its guest will fill a processor.
+		TEST_JOBS=${TEST_JOBS:-$(nproc)} make -s -C "$tree" run-tests TESTS="${selection[*]}"
+		;;
 	apps) make -s -C "$tree" check-apps ;;
 	dist) make -s -C "$tree" dist-same ;;
 	*) make -s -C "$tree" "$1" ;;
