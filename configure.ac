@@ -1,5 +1,5 @@
 AC_PREREQ([2.71])
-AC_INIT([jsl], [0.5.0], [], [jsl])
+AC_INIT([jsl], [0.6.0], [], [jsl])
 AC_CONFIG_SRCDIR([include/jsl/election.h])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIRS([m4])
@@ -8,7 +8,7 @@ AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-dist-gzip dist-xz -Wall -Werror
 AM_SILENT_RULES([yes])
 
 # libtool current:revision:age -- see "Versions" in doc/internals/releasing.md.
-AC_SUBST([LIBJSL_VERSION_INFO], [4:0:4])
+AC_SUBST([LIBJSL_VERSION_INFO], [5:0:5])
 
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC

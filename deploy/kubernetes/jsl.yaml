@@ -3,7 +3,7 @@
 #
 # doc/operations/kubernetes.md shows how to use this directory as a Kustomize base, and what a
 # sandbox needs inside a pod. To use this file alone with "kubectl apply -f", edit it first:
-#  1. Build the image (../Containerfile) and replace "jsl:0.5.0" with its name.
+#  1. Build the image (../Containerfile) and replace "jsl:0.6.0" with its name.
 #  2. Fill in the Secret. Its values are too short on purpose, so that nodes refuse them.
 #  3. For five voters, change replicas and each JSL_VOTERS. Do this before the first start,
 #     because another number of voters makes another cluster.
@@ -93,7 +93,7 @@ spec:
                 matchLabels: {app: jsl-peer}
       containers:
         - name: peer
-          image: jsl:0.5.0
+          image: jsl:0.6.0
           args: ["voter"]
           env:
             - {name: JSL_VOTERS, value: "3"}
@@ -189,7 +189,7 @@ spec:
             matchLabels: {app: jsl-worker}
       containers:
         - name: worker
-          image: jsl:0.5.0
+          image: jsl:0.6.0
           args: ["worker"]
           env:
             - {name: JSL_VOTERS, value: "3"}
@@ -281,7 +281,7 @@ spec:
             matchLabels: {app: jsl-gateway}
       containers:
         - name: gateway
-          image: jsl:0.5.0
+          image: jsl:0.6.0
           args: ["gateway"]
           lifecycle:
             # Wait until the Service sends no more requests to this pod.

@@ -14,7 +14,7 @@
 #define JSL_API __attribute__((visibility("default")))
 
 #define JSL_VERSION_MAJOR 0 /**< First number of the headers' version. */
-#define JSL_VERSION_MINOR 5 /**< Second number of the headers' version. */
+#define JSL_VERSION_MINOR 6 /**< Second number of the headers' version. */
 #define JSL_VERSION_PATCH 0 /**< Third number of the headers' version. */
 /** The headers' version as one number: 2010 is 0.2.10. */
 #define JSL_VERSION \

@@ -31,15 +31,7 @@ class Intended(NamedTuple):
 
 
 INTENDED = [
-    Intended("the list of fields is longer", r"PUT /functions/refused",
-             r" (?:access_log|background|health_port|loopback_clients|plain_env|time_zone|volume"
-             r"|volume_mb)\b",
-             "is unknown; there are"),
-    Intended("a key has a quota for volumes", r"/keys|GET /about",
-             r'(?i)content-length: \d+|"volumes_mb":\d+,| volumes_mb\b', "volumes_mb"),
     Intended("the version", r"GET /about", r'(?<=\n\{"version":)"[\d.]+"'),
-    Intended("a 431 names the limit", r"GET /healthz",
-             r"(?i)content-length: \d+|: the URL and the headers.*", "raise header-kb"),
 ]
 
 
