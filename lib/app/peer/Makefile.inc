@@ -56,5 +56,6 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/volumes/steps.c \
 	%D%/volumes/tasks.c \
 	%D%/volumes/usage.c \
+	%D%/volumes/view.c \
 	%D%/volumes/volumes.c %D%/volumes/volumes.h %D%/volumes/volumes_int.h \
 	%D%/volumes/writer.c

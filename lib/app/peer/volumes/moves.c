@@ -7,6 +7,7 @@
 #include "config.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "app/peer/volumes/volumes_int.h"
 
@@ -46,6 +47,10 @@ void volume__review_move(struct peer_volume *v, const Store__Volume *record)
 	else if (record != NULL && !v->move.has_ended && v->writer.err != 0)
 		volume__end_move(
 			v, "it cannot write the state of the volume; check its disk");
+	else if (record != NULL && v->exists && volume_is_arriving(v) &&
+		 record->move->snapshot != NULL &&
+		 strcmp(record->move->snapshot, JSL_SNAPSHOT_EMPTY) == 0)
+		v->move.has_ended = true;
 	wanted = job_for(v, record);
 	if (v->job.kind != VOLUME_NO_JOB && v->job.kind != wanted &&
 	    (record != NULL || v->job.kind >= VOLUME_JOB_DEPART))

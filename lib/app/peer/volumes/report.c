@@ -125,8 +125,7 @@ void volumes__report(struct peer_volumes *all)
 		return;
 	report.disk = all->disk.id;
 	report.free_bytes = volumes__free_bytes(all) / VOLUME_MB * VOLUME_MB;
-	if (volume_repositories_are_usable(&all->repositories))
-		JSL_STORE_SET(&report, repository, all->repositories.hash);
+	volume_repositories_describe(&all->repositories, &report);
 	report.of = list;
 	for (size_t i = 0; i < all->by_id.n; i++) {
 		const struct peer_volume *v = jsl_order_at(&all->by_id, i);

@@ -61,6 +61,13 @@ void volume_repositories_find_restic(struct volume_repositories *r)
 	r->restic = program != NULL ? realpath(program, NULL) : jsl_which("restic");
 }
 
+void volume_repositories_describe(const struct volume_repositories *r,
+				  Store__DiskReport *report)
+{
+	if (volume_repositories_are_usable(r))
+		JSL_STORE_SET(report, repository, r->hash);
+}
+
 /* A base such as b2:BUCKET has no path yet, which follows after another colon. */
 static char *location_of(const struct volume_repositories *r, const char *name)
 {

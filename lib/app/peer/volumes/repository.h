@@ -9,6 +9,7 @@
 #include <jsl/volume.h>
 
 #include "app/daemon/conf.h"
+#include "app/store/model/codec.h"
 
 struct volume_repositories {
 	const struct jsl_conf *conf;
@@ -34,6 +35,10 @@ static inline bool volume_repositories_are_usable(const struct volume_repositori
 {
 	return r->conf->volumes.snapshots && r->restic != NULL;
 }
+
+/** Sets the fields of @report that describe the repositories. */
+void volume_repositories_describe(const struct volume_repositories *r,
+				  Store__DiskReport *report);
 
 /**
  * Starts a task in the repository @name, as jsl_volume_task_new() does. A backup creates

@@ -221,6 +221,14 @@ static inline uint64_t volume_now_ms(void)
 }
 
 /* access.c */
+enum jsl_copy_role volume__role_of(const struct peer_volume *v,
+				   const Store__Volume *record);
+/** Also sets the obstacle of @v. @record may be NULL. */
+enum jsl_arbiter_access volume__access_of(struct peer_volume *v,
+					  const Store__Volume *record,
+					  enum jsl_copy_role role);
+
+/* view.c */
 /** V8. Writes why a background service stays stopped, and the remedies. Returns
  * @ret_text. */
 const char *volume__explain_halt(const struct peer_volume *v,

@@ -11,6 +11,8 @@
 
 #define JSL_SNAPSHOT_ID_MIN 8 /* hexadecimal digits */
 #define JSL_SNAPSHOT_ID_MAX 64
+/* In place of an id in a recovery: the volume starts again without data. */
+#define JSL_SNAPSHOT_EMPTY "empty"
 
 enum jsl_copy_role {
 	JSL_COPY_UNKNOWN, /* it stays until an administrator decides */

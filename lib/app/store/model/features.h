@@ -44,6 +44,8 @@
 #define JSL_FEATURE_BACKGROUND UINT64_C(32768)
 /* The worker takes the lines of access logs (W32). */
 #define JSL_FEATURE_ACCESS_LOG UINT64_C(65536)
+/* The worker forgets snapshots on request, and starts a lost volume empty (V6, V7). */
+#define JSL_FEATURE_COPIES UINT64_C(131072)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 
