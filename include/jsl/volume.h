@@ -154,8 +154,16 @@ struct jsl_volume_result {
 	uint64_t may_be_low;
 	/** The id of a backup's snapshot (borrowed), or "" if nothing has changed. */
 	const char *snapshot;
-	/** Of a backup. Each change of the directory alters it. 0: unknown. */
+	/**
+	 * Identifies the state of dir that a backup, a restore or a mirror task has seen;
+	 * 0: unknown. Each later change of an entry alters the digest, and so does a
+	 * restart of the machine. After a backup, a write to a mapping may go unnoticed.
+	 * A mirror task reports 0 if dir has changed while the task was running. A
+	 * restore and a mirror task know the digest only on ext4, XFS and btrfs.
+	 */
 	uint64_t digest;
+	/** 1 if a backup had to create the repository, even if it has then failed. */
+	uint64_t is_new_repository;
 };
 
 /** The options of a task. Start from JSL_VOLUME_TASK_OPTS_INIT. */
@@ -196,7 +204,7 @@ struct jsl_volume_task_opts {
 	 */
 	const char *tags;
 	uint64_t time_ms; /**< Of a backup's data, since 1970; 0: now. */
-	/** A backup starts no restic if the directory still has this digest; 0: none. */
+	/** A backup stores nothing if the directory still has this digest; 0: none. */
 	uint64_t digest;
 	uint64_t keep_last;    /**< An expiry keeps this many of the newest snapshots. */
 	uint64_t keep_hourly;  /**< It also keeps the last one of this many hours. */
@@ -208,6 +216,19 @@ struct jsl_volume_task_opts {
 	void (*on_progress)(void *arg, uint64_t bytes, uint64_t total);
 	/** The next entry of a list. Not NULL for such a task. */
 	void (*on_snapshot)(void *arg, const struct jsl_volume_snapshot *snapshot);
+
+	/**
+	 * The ids of the snapshots that an expiry deletes, separated by commas (copied);
+	 * or NULL. The expiry then ignores tags, the keep options, and ids that do not
+	 * exist. There is room for JSL_VOLUME_SNAPSHOTS_MAX ids of eight digits.
+	 */
+	const char *forget;
+	/**
+	 * The id of the snapshot that has the data of digest (copied). A backup is then
+	 * skipped only if the repository still has this snapshot. With NULL, a skipped
+	 * backup starts no restic.
+	 */
+	const char *twin;
 };
 
 /** Default options. Set kind, dir and the callbacks as well. */

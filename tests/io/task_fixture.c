@@ -4,7 +4,9 @@
 #include "config.h"
 
 #include <limits.h>
+#include <linux/magic.h>
 #include <stdarg.h>
+#include <sys/statfs.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
 
@@ -130,6 +132,15 @@ void in_each_setup(void (*test)(enum volume_setup setup))
 		test(setup);
 		volume_tear_down();
 	}
+}
+
+bool has_stamps(void)
+{
+	struct statfs fs;
+
+	ck_assert_int_eq(statfs(".", &fs), 0);
+	return fs.f_type == EXT4_SUPER_MAGIC || fs.f_type == XFS_SUPER_MAGIC ||
+	       (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC;
 }
 
 static void set_xattr(const char *dir, const char *name, const char *key, size_t len)

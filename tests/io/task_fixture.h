@@ -46,6 +46,9 @@ __attribute__((format(printf, 1, 2))) void sh(const char *fmt, ...);
 /** Create an empty directory for tasks. An existing one is removed first. */
 void make_dir(const char *name);
 
+/** True if the file system alters a ctime at each change (V3). */
+bool has_stamps(void);
+
 /** Fill @dir with every kind of entry that tar can hold. */
 void make_zoo(const char *dir);
 

@@ -246,6 +246,74 @@ START_TEST(writes_to_a_mapping_reach_the_mirror)
 }
 END_TEST
 
+/** True if a backup of "live" with @digest is skipped. Otherwise its restic fails. */
+static bool has_digest(uint64_t digest)
+{
+	struct jsl_volume_repository repository = JSL_VOLUME_REPOSITORY_INIT;
+
+	repository.restic = "/bin/false";
+	repository.location = "none:";
+	repository.password_file = "/dev/null";
+	repository.host = "test";
+	v.opts.repository = &repository;
+	v.opts.digest = digest;
+	start_task(JSL_VOLUME_BACKUP, "live", NULL);
+	v.opts.repository = NULL;
+	return finish_task() == 0;
+}
+
+static uint64_t digest_of_mirror(void)
+{
+	run_task(JSL_VOLUME_MIRROR, "live", "mirror");
+	return v.result.digest;
+}
+
+START_TEST(the_digest_of_a_mirror_shows_each_later_change)
+{
+	if (!volume_set_up(AS_STARTED))
+		return;
+	for (size_t i = 0; i < JSL_COUNT(changes); i++) {
+		uint64_t digest;
+
+		make_small_tree();
+		digest = digest_of_mirror();
+		ck_assert(has_digest(digest) == has_stamps());
+		sh("cd -P live; %s", changes[i]);
+		ck_assert(!has_digest(digest));
+	}
+	volume_tear_down();
+}
+END_TEST
+
+START_TEST(the_digest_of_a_mirror_never_hides_a_write_to_a_mapping)
+{
+	volatile char *page;
+	uint64_t digest;
+	int fd;
+
+	if (!volume_set_up(AS_STARTED))
+		return;
+	sh("head -c 4096 /dev/zero >live/mapped");
+	fd = open("live/mapped", O_RDWR | O_CLOEXEC);
+	page = mmap(NULL, BLOCK, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	ck_assert(page != MAP_FAILED);
+	page[0]++;
+	start_task(JSL_VOLUME_MIRROR, "live", "mirror");
+	run_to_step(JSL_VOLUME_QUIET);
+	page[0]++; /* the page stays writable */
+	expect_end(0, "");
+	page[0]++;
+	ck_assert(!has_digest(v.result.digest));
+	digest = digest_of_mirror();
+	ck_assert(has_digest(digest) == has_stamps());
+	page[0]++;
+	ck_assert(!has_digest(digest));
+	munmap((void *)page, BLOCK);
+	close(fd);
+	volume_tear_down();
+}
+END_TEST
+
 /** Returns the megabytes that the first pass reads. */
 static uint64_t count_reads(const char *from, const char *to)
 {
@@ -356,6 +424,8 @@ SUITE_MAIN("volume_mirror", the_mirror_keeps_every_kind_of_entry,
 	   a_mirror_with_any_contents_is_repaired, changes_at_each_step_reach_the_mirror,
 	   entries_may_vanish_appear_and_change_their_type_meanwhile,
 	   writes_to_a_mapping_reach_the_mirror,
+	   the_digest_of_a_mirror_shows_each_later_change,
+	   the_digest_of_a_mirror_never_hides_a_write_to_a_mapping,
 	   only_changed_files_are_read_and_only_changed_blocks_are_written,
 	   the_index_never_hides_a_difference,
 	   many_changes_and_a_large_file_in_the_final_pass,

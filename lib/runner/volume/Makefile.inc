@@ -11,6 +11,7 @@ lib_runner_jsl_volume_SOURCES = \
 	%D%/helper/jsl-volume.c %D%/helper/helper.h %D%/helper/volume_proto.h \
 	%D%/helper/attributes.c \
 	%D%/helper/credentials.c \
+	%D%/helper/digest.c \
 	%D%/helper/disk.c \
 	%D%/helper/export.c \
 	%D%/helper/import.c \

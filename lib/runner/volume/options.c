@@ -11,8 +11,6 @@
 #include "runner/volume/helper/volume_proto.h"
 #include "runner/volume/options.h"
 
-enum { SHORT_ID_LEN = 8 };
-
 static bool fits(const char *text, size_t size)
 {
 	return text != NULL && text[0] != '\0' && strlen(text) < size;
@@ -23,10 +21,25 @@ static bool is_absolute(const char *path)
 	return fits(path, PATH_MAX) && path[0] == '/';
 }
 
+static bool begins_with_id(const char *text, size_t len)
+{
+	return len >= JSL_VOLUME_SHORT_ID_LEN && len < JSL_VOLUME_ID_BYTES &&
+	       strspn(text, JSL_RUNNER__HEX_DIGITS) == len;
+}
+
 static bool is_snapshot_id(const char *id)
 {
-	return fits(id, JSL_VOLUME_ID_BYTES) && strlen(id) >= SHORT_ID_LEN &&
-	       id[strspn(id, JSL_RUNNER__HEX_DIGITS)] == '\0';
+	return id != NULL && begins_with_id(id, strlen(id));
+}
+
+static bool are_snapshot_ids(const char *ids)
+{
+	for (size_t len, at = 0; ids[at] != '\0'; at += len + (ids[at + len] == ',')) {
+		len = strcspn(ids + at, ",");
+		if (!begins_with_id(ids + at, len))
+			return false;
+	}
+	return strlen(ids) < JSL_VOLUME_FORGET_BYTES;
 }
 
 static bool is_valid_repository(const struct jsl_volume_repository *r)
@@ -51,6 +64,8 @@ static bool suits_kind(const struct jsl_volume_task_opts *o)
 		return is_absolute(o->dir) && is_snapshot_id(o->snapshot);
 	case JSL_VOLUME_LIST: return o->dir == NULL && o->on_snapshot != NULL;
 	case JSL_VOLUME_EXPIRE:
+		if (o->forget != NULL)
+			return o->dir == NULL && are_snapshot_ids(o->forget);
 		return o->dir == NULL &&
 		       (o->tags == NULL || (o->keep_last | o->keep_hourly |
 					    o->keep_daily | o->keep_weekly) != 0);
@@ -66,7 +81,8 @@ static bool is_valid(const struct jsl_volume_task_opts *o)
 		return false;
 	return suits_kind(o) && o->compression <= JSL_VOLUME_ZSTD && o->on_end != NULL &&
 	       (o->tags == NULL || fits(o->tags, JSL_VOLUME_TAGS_BYTES)) &&
-	       (o->snapshot == NULL || is_snapshot_id(o->snapshot));
+	       (o->snapshot == NULL || is_snapshot_id(o->snapshot)) &&
+	       (o->twin == NULL || is_snapshot_id(o->twin));
 }
 
 int jsl_runner__volume_options(struct jsl_volume_task_opts *ret_opts,

@@ -216,7 +216,10 @@ static void describe_restic(struct start *s, struct jsl_volume_request *request)
 	COPY_TEXT(to->home, r->credentials_dir);
 	COPY_TEXT(to->host, r->host);
 	COPY_TEXT(to->snapshot, o->snapshot);
-	COPY_TEXT(to->tags, o->tags);
+	COPY_TEXT(to->tags,
+		  o->kind == JSL_VOLUME_EXPIRE && o->forget != NULL ? "" : o->tags);
+	COPY_TEXT(to->twin, o->twin);
+	COPY_TEXT(to->forget, o->forget);
 	s->fds[JSL_VOLUME_FD_PASSWORD] = open_for(
 		request, r->password_file, O_RDONLY | O_NONBLOCK, "the password file");
 	s->fds[JSL_VOLUME_FD_ENVIRONMENT] =

@@ -213,6 +213,22 @@ void index_take(const int dirs[JSL_VOLUME_DIRS]);
 void index_write(const int dirs[JSL_VOLUME_DIRS]);
 void index_commit(const int dirs[JSL_VOLUME_DIRS]);
 
+/* digest.c */
+
+/** False if the file system of @fd may miss writes to mappings, as tmpfs does. */
+bool has_stamps(int fd);
+
+/** After this, a change alters each earlier ctime, unless that is a young second. */
+void wait_for_tick(void);
+bool has_young_second(const struct stat *st);
+
+/** Add the current entry to the digest of the task, and get that; 0: unknown. */
+void digest_add(const struct stat *st);
+uint64_t digest_value(void);
+
+/** Add all entries below @top, which may be -1, and return the digest. */
+uint64_t digest_of(int top);
+
 /* measure.c */
 
 /** Call this before the others, with the directory of the task or -1. */

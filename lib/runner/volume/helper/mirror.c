@@ -15,11 +15,9 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/magic.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
-#include <sys/statfs.h>
 #include <sys/sysinfo.h>
 #include <time.h>
 #include <unistd.h>
@@ -29,9 +27,7 @@
 #include "runner/volume/helper/helper.h"
 
 enum {
-	TICK_NS = 20000000, /* more than a tick of the clock of timestamps */
-	YOUNG_S = 2,	    /* the same for timestamps without fractions */
-	SYNCS_MAX = 256,    /* beyond that, one syncfs() is faster */
+	SYNCS_MAX = 256, /* beyond that, one syncfs() is faster */
 	WARM_MIN_BYTES = 1 << 20,
 	WARM_AGE_S = 600,
 	WARM_SHARE =
@@ -56,6 +52,7 @@ static struct {
 	bool has_stamps; /* the file systems alter the ctime at each change */
 	uint8_t key[16];
 	bool is_final;
+	bool has_met_change;	    /* an entry differs from its record */
 	struct jsl_map first_names; /* of this pass, by the live inode */
 	struct jsl_map taken;	    /* their copies, by the inode of the mirror */
 	size_t live_syncs;
@@ -69,30 +66,10 @@ static void mirror_dir(int from, int to, const struct stat *st);
 
 /* ---- stamps ---- */
 
-/** Others may miss writes to mappings, as tmpfs does. There, everything is compared. */
-static bool has_stamps(int fd)
-{
-	struct statfs fs;
-
-	if (fstatfs(fd, &fs) < 0)
-		fail_to("examine the disk of");
-	return fs.f_type == EXT4_SUPER_MAGIC || fs.f_type == XFS_SUPER_MAGIC ||
-	       (uint32_t)fs.f_type == BTRFS_SUPER_MAGIC;
-}
-
 /** True if a change after wait_for_tick() could leave the ctime of @st as it is. */
 static bool is_too_young(const struct stat *st)
 {
-	return !m.has_stamps ||
-	       (st->st_ctim.tv_nsec == 0 && st->st_ctim.tv_sec + YOUNG_S >= time(NULL));
-}
-
-static void wait_for_tick(void)
-{
-	struct timespec rest = {.tv_nsec = TICK_NS};
-
-	while (nanosleep(&rest, &rest) < 0 && errno == EINTR)
-		continue;
+	return !m.has_stamps || has_young_second(st);
 }
 
 static void record_inode(const struct stat *st)
@@ -383,9 +360,16 @@ static void mirror_entry(struct pair *d, const char *name)
 	struct stat st;
 
 	outcome.files++;
-	if (!stat_entry(d->from, name, &st))
+	if (!stat_entry(d->from, name, &st)) {
 		tolerate_change();
-	else if (S_ISDIR(st.st_mode))
+		path_pop(len);
+		return;
+	}
+	if (m.is_final) {
+		digest_add(&st);
+		m.has_met_change |= unchanged(&st) == NULL;
+	}
+	if (S_ISDIR(st.st_mode))
 		mirror_subdir(d, name, &st);
 	else
 		mirror_leaf(d, name, &st);
@@ -452,6 +436,7 @@ static void run_pass(void)
 	outcome.bytes = outcome.files = 0;
 	stat_open(m.dirs[JSL_VOLUME_DIR], &st);
 	count_top(&st);
+	m.has_met_change = unchanged(&st) == NULL;
 	mirror_dir(m.dirs[JSL_VOLUME_DIR], m.dirs[JSL_VOLUME_DIR_MIRROR], &st);
 }
 
@@ -501,6 +486,8 @@ void mirror(const int dirs[JSL_VOLUME_DIRS])
 	m.is_final = true;
 	run_pass();
 	reach_step(JSL_VOLUME_COPIED);
+	/* An entry that has changed may have writable pages, or a ctime of this tick. */
+	outcome.digest = m.has_met_change ? 0 : digest_value();
 	if (m.needs_syncfs)
 		sync_file_system(dirs[JSL_VOLUME_DIR_MIRROR]);
 	else

@@ -25,7 +25,7 @@
 #include "runner/volume/helper/restic.h"
 
 enum {
-	ARGS_MAX = 24,
+	ARGS_MAX = JSL_VOLUME_SNAPSHOTS_MAX + 24,
 	TICK_MS = 100,
 	PROGRESS_US = 500000,
 	WORK_BYTES = 16 << 10 /* less is only the noise of an idle process */

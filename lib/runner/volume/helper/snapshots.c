@@ -12,12 +12,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
-#include <time.h>
 #include <unistd.h>
 
-#include "base/cleanup.h"
 #include "base/clock.h"
-#include "base/siphash.h"
 #include "base/util.h"
 #include "runner/volume/helper/restic.h"
 #include "text/timestamp.h"
@@ -28,7 +25,7 @@
 
 #define ARGS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
-enum { ID_LEN = 8, YOUNG_S = 2 };
+enum { ID_LEN = JSL_VOLUME_SHORT_ID_LEN };
 
 static const struct jsl_volume_restic *const options = &request.restic;
 
@@ -58,33 +55,6 @@ static const char *text_of(const json_t *object, const char *key)
 }
 
 /* ---- backups ---- */
-
-static struct {
-	uint64_t sum;
-	bool is_too_young; /* a change in this second may leave a ctime as it is */
-} digest;
-
-static void digest_entry(int dir, const char *name, struct stat *st)
-{
-	static const uint8_t key[16] = "jsl digest";
-	jsl_autoclose int fd = S_ISDIR(st->st_mode) ? open_entry(dir, name, st) : -1;
-	const struct stamp stamp = stamp_of(st);
-	const uint64_t parts[] = {jsl_siphash(key, path, strlen(path)),
-				  jsl_siphash(key, &stamp, sizeof(stamp))};
-
-	digest.sum += jsl_siphash(key, parts, sizeof(parts));
-	digest.is_too_young |=
-		st->st_ctim.tv_nsec == 0 && st->st_ctim.tv_sec + YOUNG_S >= time(NULL);
-	if (fd >= 0)
-		walk(fd, digest_entry);
-}
-
-static uint64_t digest_of(int top)
-{
-	if (top >= 0)
-		walk(top, digest_entry);
-	return digest.is_too_young ? 0 : digest.sum | JSL_VOLUME_EMPTY_DIGEST;
-}
 
 static void on_backup_output(json_t *line)
 {
@@ -124,6 +94,14 @@ static bool try_backup(struct restic_run *run, bool is_empty)
 	return has_succeeded;
 }
 
+static bool has_twin(void)
+{
+	struct restic_run run = {
+		.args = ARGS("cat", "snapshot", options->twin, "--no-lock")};
+
+	return options->twin[0] == '\0' || restic_run(&run);
+}
+
 void back_up(int top)
 {
 	struct restic_run run = {.on_output = on_backup_output};
@@ -133,7 +111,7 @@ void back_up(int top)
 	if (top >= 0)
 		measure(top);
 	outcome.digest = current;
-	if (current != 0 && current == options->digest)
+	if (current != 0 && current == options->digest && has_twin())
 		return;
 	if (top >= 0 && fchdir(top) < 0)
 		fail_to("enter");
@@ -142,6 +120,7 @@ void back_up(int top)
 	has_succeeded = try_backup(&run, is_empty);
 	if (!has_succeeded && restic_errors_code(&run.errors, 0) == -ENOENT) {
 		run_or_fail(ARGS("init", "--quiet"), -EIO);
+		outcome.is_new_repository = true;
 		has_succeeded = try_backup(&run, is_empty);
 	}
 	/* It has only sockets, which restic leaves out. */
@@ -176,6 +155,8 @@ void restore(int top)
 		     " MB; enlarge the volume first",
 		     ((outcome.bytes - 1) >> 20) + 1, request.max_bytes >> 20);
 	sync_file_system(top);
+	outcome.digest = has_stamps(top) ? digest_of(top) : 0;
+	wait_for_tick();
 }
 
 /* ---- lists ---- */
@@ -238,12 +219,41 @@ void list_snapshots(void)
 
 /* ---- maintenance ---- */
 
+static void on_survivors(json_t *list)
+{
+	if (json_array_size(list) > 0)
+		fail(-EIO,
+		     "the repository has refused to delete the snapshot %.*s; "
+		     "check that its credentials allow deletions",
+		     ID_LEN, text_of(json_array_get(list, 0), "id"));
+}
+
+/*
+ * restic skips an id that does not exist. Version 0.18 also succeeds if it cannot delete
+ * a snapshot, and its option --prune would then delete the data of that snapshot.
+ */
+static void forget(char *ids)
+{
+	const char *args[JSL_VOLUME_SNAPSHOTS_MAX + 4] = {"--no-lock", "--json",
+							  "forget"};
+	struct restic_run survivors = {.args = args, .on_output = on_survivors};
+
+	for (size_t n = 3; ids != NULL && *ids != '\0'; n++)
+		args[n] = strsep(&ids, ",");
+	run_or_fail(args + 2, -EIO);
+	args[2] = "snapshots";
+	if (!restic_run(&survivors))
+		restic_errors_fail(&survivors.errors, -EIO);
+}
+
 void expire(void)
 {
 	char last[JSL_DECIMAL_MAX], hourly[JSL_DECIMAL_MAX];
 	char daily[JSL_DECIMAL_MAX], weekly[JSL_DECIMAL_MAX];
 
 	(void)lock_repository();
+	if (options->forget[0] != '\0')
+		forget(request.restic.forget);
 	if (options->tags[0] == '\0') {
 		run_or_fail(ARGS("prune"), -EIO);
 		return;
