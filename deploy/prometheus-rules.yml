@@ -134,7 +134,7 @@ groups:
           summary: "The function {{ $labels.function }} is evicted repeatedly."
           description: "jsl-client functions {{ $labels.function }} prints the cause and the remedy."
       - alert: JslVolumeNeedsAttention
-        expr: max by (code, function) (jsl_function_problems{code=~"volume_full|volume_unavailable|snapshot_failing"}) > 0
+        expr: max by (code, function) (jsl_function_problems{code=~"volume_full|volume_unavailable|volume_old_copy|snapshot_failing|snapshot_password"}) > 0
         for: 2m
         labels: {severity: warning}
         annotations:

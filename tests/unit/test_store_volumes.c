@@ -25,6 +25,8 @@ static struct disk {
 	uint64_t id; /* 0: the worker has none */
 	uint64_t free_bytes, used_bytes;
 	uint64_t repository;
+	uint32_t password; /* its fingerprint; 0: it reports none */
+	bool keeps_id;	   /* also as a clone, as a worker of 0.5 does */
 	bool is_stuck, is_releasing;
 	const char *move_snapshot, *move_problem; /* the outcomes of its part in a move */
 	bool has_arrived;
@@ -88,6 +90,8 @@ static void report(struct sim_node *n, struct disk *d)
 		u->move_problem = (char *)d->move_problem;
 	}
 	JSL_STORE_SET(&r, repository, d->repository);
+	r.has_password = d->password != 0;
+	r.password = d->password;
 	r.disk = d->id;
 	r.free_bytes = d->free_bytes;
 	r.of = list;
@@ -110,6 +114,9 @@ static void poll_disks(struct sim_node *none, const struct sim_event *ev)
 		if (NODE(id)->cluster == NULL || DISK(id)->id == 0)
 			continue;
 		list = DISK(id)->is_stuck ? NULL : records_at(id);
+		if (list != NULL && list->disk == DISK(id)->id && !DISK(id)->keeps_id &&
+		    jsl_disk_is_clone(list, id))
+			DISK(id)->id = 1000 + id;
 		for (size_t i = 0; list != NULL && i < list->n_of; i++)
 			follow_record(DISK(id), list->of[i]);
 		report(NODE(id), DISK(id));
@@ -118,15 +125,20 @@ static void poll_disks(struct sim_node *none, const struct sim_event *ev)
 }
 
 /* Worker 3 has no disk. */
-static void begin_with_disks(void)
+static void add_disks(void)
 {
-	begin_with_hosts();
 	memset(disks, 0, sizeof(disks));
 	*DISK(1) = (struct disk){.id = 101, .free_bytes = GB(3)};
 	*DISK(2) = (struct disk){.id = 102, .free_bytes = GB(4)};
 	*DISK(HOME) = (struct disk){.id = 104, .free_bytes = GB(40)};
 	poll_disks(NULL, NULL);
 	PASS(3000);
+}
+
+static void begin_with_disks(void)
+{
+	begin_with_hosts();
+	add_disks();
 }
 
 /* ---- steps ---- */
@@ -234,6 +246,25 @@ static void expect_refusal(struct sim_draft *d, Store__Code code, const char *te
 
 #define CONFLICT(d, text)    expect_refusal(d, CODE(VOLUME_CONFLICT), text)
 #define UNAVAILABLE(d, text) expect_refusal(d, CODE(VOLUME_UNAVAILABLE), text)
+
+/* The message of the warning @code about f, or "". */
+static const char *warning(Store__FunctionProblem__Code code)
+{
+	const Store__FunctionView *f =
+		sim_await(on_volume(KIND(FUNCTIONS), "owner", "f"), 0)->functions[0];
+
+	for (size_t i = 0; i < f->n_problems; i++)
+		if (f->problems[i]->code == code)
+			return f->problems[i]->message;
+	return "";
+}
+
+static void expect_text(const char *text, const char *part)
+{
+	ck_assert_msg(strstr(text, part) != NULL, "'%s' lacks '%s'", text, part);
+}
+
+#define WARNING(code) warning(JSL_FUNCTION_PROBLEM(code))
 
 /* Applies @c to a copy of the leader's state, as if it had been overtaken. */
 static Store__Code apply_late(Store__Command *c)
@@ -570,6 +601,42 @@ START_TEST(a_volume_alone_reserves_its_name)
 }
 END_TEST
 
+static struct sim_draft *protect(const char *hash)
+{
+	struct sim_draft *d = only_settings("owner", "f");
+
+	JSL_STORE_SET(&d->request, password_hash, sim_text(hash));
+	return d;
+}
+
+START_TEST(the_password_stays_while_the_volume_reserves_the_name)
+{
+	begin_with_volume();
+	EXPECT(protect("hash"), OK);
+	EXPECT(undeploy(), OK);
+	restart_all();
+	PASS(5000);
+	ck_assert(list_for("owner")->volumes[0]->volume->has_password_hash);
+	EXPECT(release("broken 1"), DOES_NOT_START);
+	EXPECT(release("good 2"), OK);
+	ck_assert(jsl_store_same(endpoint("f")->password_hash, sim_text("hash")));
+	EXPECT(protect(""), OK);
+	EXPECT(release("good 3"), OK);
+	EXPECT(undeploy(), OK);
+	EXPECT(release("good 4"), OK);
+	ck_assert(!endpoint("f")->has_password_hash);
+	EXPECT(protect("next"), OK);
+	EXPECT(undeploy(), OK);
+	EXPECT(owned_by("@admin", forced(sim_draft_release(NULL, "f", "good 5"))), OK);
+	ck_assert(jsl_store_same(endpoint("f")->password_hash, sim_text("next")));
+	EXPECT(undeploy(), OK);
+	EXPECT(delete_volume(NULL), OK);
+	EXPECT(mount_as(NULL, "f"), OK);
+	ck_assert(!endpoint("f")->has_password_hash);
+	finish();
+}
+END_TEST
+
 /* ---- disks ---- */
 
 START_TEST(deleting_the_volume_of_a_lost_disk_frees_name_and_quota)
@@ -597,18 +664,19 @@ START_TEST(deleting_the_volume_of_a_lost_disk_frees_name_and_quota)
 }
 END_TEST
 
-START_TEST(a_record_follows_its_disk_but_not_a_copy)
+START_TEST(a_record_follows_its_disk_but_not_while_two_workers_have_it)
 {
 	uint64_t other;
 
 	begin_with_volume();
 	other = sim_leader()->id == 1 ? 2 : 1;
 	*DISK(other) = *DISK(HOME);
+	DISK(other)->keeps_id = true;
 	PASS(5000);
 	ck_assert_uint_eq(records_at(other)->duplicate, HOME);
 	ck_assert_uint_eq(records_at(HOME)->duplicate, other);
 	ck_assert_uint_eq(record("f")->worker, HOME);
-	UNAVAILABLE(release("good 2"), "both have the disk");
+	UNAVAILABLE(release("good 2"), "current data is on worker 4");
 	sim_crash(NODE(HOME));
 	PASS(10000);
 	ck_assert(!records_at(other)->has_duplicate);
@@ -625,6 +693,7 @@ START_TEST(a_new_leader_waits_for_all_reports)
 	begin_with_volume();
 	other = sim_leader()->id == 1 ? 2 : 1;
 	*DISK(other) = *DISK(HOME);
+	DISK(other)->keeps_id = true;
 	PASS(100);
 	sim_crash(sim_leader());
 	sim_crash(NODE(HOME));
@@ -634,6 +703,113 @@ START_TEST(a_new_leader_waits_for_all_reports)
 	ck_assert_uint_eq(record("f")->worker, HOME);
 	PASS(5000);
 	ck_assert_uint_eq(record("f")->worker, other);
+	finish();
+}
+END_TEST
+
+/* Returns the worker with the clone. Its id is lower than that of the original. */
+static uint64_t begin_with_clone(void)
+{
+	uint64_t other;
+
+	begin_with_volume();
+	other = sim_leader()->id == 1 ? 2 : 1;
+	*DISK(other) = *DISK(HOME);
+	PASS(1000);
+	return other;
+}
+
+static const char *id_of_old_copy(char ret_id[17])
+{
+	const Store__VolumeView *view = list_for(NULL)->volumes[1];
+
+	ck_assert(view->is_old_copy && view->current_worker == record("f")->worker);
+	snprintf(ret_id, 17, "%016" PRIx64, jsl_copy_id(view->volume));
+	return ret_id;
+}
+
+static struct sim_draft *adopt_instead(const char *name)
+{
+	struct sim_draft *d = on_volume(KIND(ADOPT_VOLUME), NULL, name);
+
+	JSL_STORE_SET(&d->rpc, accept_loss, true);
+	return d;
+}
+
+START_TEST(a_clone_that_was_seen_never_gets_the_volume)
+{
+	struct sim_node *clone = NODE(begin_with_clone());
+	char id[17];
+
+	sim_crash(NODE(HOME));
+	for (int round = 0; round < 6; round++) {
+		struct sim_node *victim = round % 2 == 0 ? clone : sim_leader();
+
+		sim_crash(victim);
+		PASS(round * 1000);
+		sim_start(victim);
+		PASS(10000);
+		ck_assert_uint_eq(record("f")->worker, HOME);
+	}
+	sim_start(NODE(HOME));
+	PASS(5000);
+	EXPECT(release("good 2"), OK);
+	expect_text(WARNING(VOLUME_OLD_COPY), "the current data is on worker 4");
+	EXPECT(on_volume(KIND(DELETE_VOLUME), NULL, id_of_old_copy(id)), OK);
+	PASS(1000);
+	ck_assert(DISK(clone->id)->n_dirs == 0 && DISK(HOME)->n_dirs == 1);
+	ck_assert_str_eq(WARNING(VOLUME_OLD_COPY), "");
+	finish();
+}
+END_TEST
+
+START_TEST(an_administrator_can_choose_the_old_copy_and_loses_nothing)
+{
+	uint64_t clone = begin_with_clone(), revision = endpoint("f")->revision;
+	Store__Command c = STORE__COMMAND__INIT;
+	char id[17];
+
+	CONFLICT(adopt_for(NULL), "export FILE");
+	CONFLICT(adopt_instead("f"), id_of_old_copy(id));
+	CONFLICT(on_volume(KIND(ADOPT_VOLUME), NULL, id), "adopt --accept-loss");
+	EXPECT(adopt_instead(id), OK);
+	PASS(1000);
+	ck_assert(endpoint("f")->volume->worker == clone &&
+		  endpoint("f")->revision > revision);
+	ck_assert(records_at(HOME)->n_of == 0 && DISK(HOME)->n_dirs == 1);
+	CONFLICT(adopt_instead(id), "not unclaimed");
+	EXPECT(adopt_instead(id_of_old_copy(id)), OK);
+	ck_assert_uint_eq(record("f")->worker, HOME);
+	/* The deletion of that copy overtakes its adoption. */
+	c.kind = JSL_STORE_COMMAND(ADOPT_COPY);
+	c.volume = jsl_store_copy(&list_for(NULL)->volumes[1]->volume->base);
+	ck_assert_int_eq(apply_late(&c), CODE(OK));
+	EXPECT(on_volume(KIND(DELETE_VOLUME), NULL, id_of_old_copy(id)), OK);
+	ck_assert_int_eq(apply_late(&c), CODE(SUPERSEDED));
+	jsl_store_release(c.volume);
+	finish();
+}
+END_TEST
+
+START_TEST(one_of_two_empty_clones_keeps_the_disk)
+{
+	begin_with_disks();
+	*DISK(2) = *DISK(1);
+	PASS(1000);
+	ck_assert(DISK(1)->id == 101 && DISK(2)->id != 101);
+	finish();
+}
+END_TEST
+
+START_TEST(a_worker_with_another_disk_is_asked_for_its_mount)
+{
+	begin_with_volume();
+	*DISK(HOME) = (struct disk){.id = 204};
+	PASS(1000);
+	expect_text(WARNING(VOLUME_UNAVAILABLE), "First check that its disk is mounted");
+	DISK(HOME)->dirs[DISK(HOME)->n_dirs++] = (struct dir){7, 8, 10, "f"};
+	PASS(100);
+	CONFLICT(adopt_for("owner"), "volume 0000000000000007 export");
 	finish();
 }
 END_TEST
@@ -832,6 +1008,73 @@ START_TEST(only_a_lost_volume_is_recovered_and_its_old_copy_stays)
 }
 END_TEST
 
+static struct sim_draft *start_empty(void)
+{
+	struct sim_draft *d = on_volume(KIND(RECOVER_VOLUME), NULL, "f");
+
+	JSL_STORE_SET(&d->rpc, empty, true);
+	return d;
+}
+
+START_TEST(a_lost_volume_starts_empty_on_a_worker_that_can)
+{
+	struct sim_draft *d;
+
+	begin_with_volume();
+	CONFLICT(start_empty(), "is not lost");
+	sim_crash(NODE(HOME));
+	sim_crash(NODE(2));
+	NODE(2)->omits_format = true;
+	sim_start(NODE(2));
+	PASS(10000);
+	d = start_empty();
+	JSL_STORE_SET(&d->rpc, worker, 2);
+	CONFLICT(d, "needs version 0.6");
+	EXPECT(start_empty(), OK);
+	ck_assert_str_eq(record("f")->move->snapshot, JSL_SNAPSHOT_EMPTY);
+	DISK(1)->has_arrived = true;
+	PASS(500);
+	ck_assert(record("f")->worker == 1 && record("f")->move == NULL);
+	finish();
+}
+END_TEST
+
+START_TEST(nothing_new_is_stored_while_a_voter_runs_0_5)
+{
+	sim_init(1);
+	sim.format = JSL_STORE_FORMAT_0_5;
+	start();
+	make_key("owner", 10);
+	set_hosting("owner", true);
+	sim.has_hosts = true;
+	add_disks();
+	EXPECT(mount_as("owner", "f"), OK);
+	EXPECT(protect("hash"), OK);
+	EXPECT(undeploy(), OK);
+	ck_assert(!record("f")->has_password_hash);
+	expect_refusal(start_empty(), CODE(UPGRADING), "0.6 on all voters");
+	expect_refusal(adopt_instead("f"), CODE(UPGRADING), "0.6 on all voters");
+	finish();
+}
+END_TEST
+
+START_TEST(workers_that_share_a_repository_compare_its_password)
+{
+	begin_with_repository();
+	DISK(HOME)->password = DISK(1)->password = 5;
+	PASS(1000);
+	ck_assert_str_eq(WARNING(SNAPSHOT_PASSWORD), "");
+	DISK(2)->password = 6;
+	PASS(1000);
+	expect_text(WARNING(SNAPSHOT_PASSWORD),
+		    "Worker 2 cannot restore the snapshots that worker 4 takes");
+	DISK(2)->repository = 8;
+	PASS(1000);
+	ck_assert_str_eq(WARNING(SNAPSHOT_PASSWORD), "");
+	finish();
+}
+END_TEST
+
 START_TEST(a_restore_of_the_store_ends_a_move)
 {
 	jsl_autounref struct jsl_blob *snapshot = NULL;
@@ -876,7 +1119,13 @@ SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   the_quota_bounds_the_sum_of_the_sizes,
 	   a_volume_outlives_its_function_and_its_key, a_volume_alone_reserves_its_name,
 	   deleting_the_volume_of_a_lost_disk_frees_name_and_quota,
-	   a_record_follows_its_disk_but_not_a_copy, a_new_leader_waits_for_all_reports,
+	   the_password_stays_while_the_volume_reserves_the_name,
+	   a_record_follows_its_disk_but_not_while_two_workers_have_it,
+	   a_new_leader_waits_for_all_reports,
+	   a_clone_that_was_seen_never_gets_the_volume,
+	   an_administrator_can_choose_the_old_copy_and_loses_nothing,
+	   one_of_two_empty_clones_keeps_the_disk,
+	   a_worker_with_another_disk_is_asked_for_its_mount,
 	   only_administrators_see_adopt_and_delete_unclaimed_volumes,
 	   a_restore_keeps_attached_records_and_deletes_no_data,
 	   an_accepted_loss_leaves_a_pending_volume_for_adoption,
@@ -884,5 +1133,8 @@ SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   a_move_waits_for_the_seal_and_then_for_the_data,
 	   a_failed_move_leaves_the_source_and_refuses_its_late_commands,
 	   only_a_lost_volume_is_recovered_and_its_old_copy_stays,
+	   a_lost_volume_starts_empty_on_a_worker_that_can,
+	   nothing_new_is_stored_while_a_voter_runs_0_5,
+	   workers_that_share_a_repository_compare_its_password,
 	   a_restore_of_the_store_ends_a_move,
 	   an_accepted_loss_ends_a_move_and_keeps_both_directories)

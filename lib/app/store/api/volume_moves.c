@@ -39,17 +39,20 @@ static bool can_run_function(struct jsl_store *s, const Store__Volume *v, uint64
 }
 
 /* Returns NULL, or the end of a sentence about the worker @n, which may be NULL. */
-static const char *obstacle_of(struct jsl_store *s, const Store__Volume *v,
-			       const struct jsl_store_node *n)
+static const char *obstacle_of(struct jsl_store *s, const Store__RpcRequest *rpc,
+			       const Store__Volume *v, const struct jsl_store_node *n)
 {
 	if (n == NULL || n->disk == NULL || jsl_store__disk_worker(s, n->disk->disk) != n)
 		return "is down, takes no volumes, or does not exist";
-	if (!n->disk->has_repository)
+	if (rpc->empty && n->format < JSL_STORE_FORMAT_0_6)
+		return "needs version 0.6 to start a volume empty; upgrade it";
+	if (!rpc->empty && !n->disk->has_repository)
 		return "takes no snapshots; install restic there, and check the section "
 		       "volumes of its jsl.conf";
 	if (jsl_store__directory(n, v->id) != NULL)
 		return "still has an old copy of the volume; if jsl-client volumes lists "
-		       "that as unclaimed, an administrator must delete it first";
+		       "that as unclaimed, an administrator must export and delete it "
+		       "first";
 	if (!jsl_state_disk_has_room(&s->state, n->disk->disk))
 		return "has too many volumes";
 	return can_run_function(s, v, n->node.id) ? NULL : "cannot run the function";
@@ -61,7 +64,7 @@ static const struct jsl_store_node *find_target(struct jsl_store *s,
 						const Store__Volume *v, uint64_t worker)
 {
 	const struct jsl_store_node *n = jsl_order_get(&s->session.nodes.by_id, worker);
-	const char *obstacle = obstacle_of(s, v, n);
+	const char *obstacle = obstacle_of(s, w->rpc, v, n);
 
 	if (obstacle == NULL)
 		return n;
@@ -69,25 +72,30 @@ static const struct jsl_store_node *find_target(struct jsl_store *s,
 	return NULL;
 }
 
-/* Among the workers that have the same repository as the lister, the roomiest. */
-static uint64_t choose_target(struct jsl_store *s, const Store__Volume *v,
-			      const struct jsl_store_node *lister)
+/*
+ * The roomiest usable worker among those that have the same repository as the lister, or
+ * among all for an empty volume. If none is usable, one whose obstacle is worth naming;
+ * or 0.
+ */
+static uint64_t choose_target(struct jsl_store *s, const Store__RpcRequest *rpc,
+			      const Store__Volume *v)
 {
-	const struct jsl_store_node *best = lister;
-	bool is_usable = obstacle_of(s, v, best) == NULL;
+	const struct jsl_store_node *lister = jsl_store__lister(s, v), *best = lister;
+	bool is_usable = obstacle_of(s, rpc, v, best) == NULL;
+	uint64_t shared = lister != NULL ? lister->disk->repository : 0;
 
-	for (size_t i = 0; lister->disk->repository != 0 && i < s->session.nodes.by_id.n;
+	for (size_t i = 0; (shared != 0 || rpc->empty) && i < s->session.nodes.by_id.n;
 	     i++) {
 		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
 
-		if (obstacle_of(s, v, n) != NULL ||
-		    n->disk->repository != lister->disk->repository ||
+		if (obstacle_of(s, rpc, v, n) != NULL ||
+		    (!rpc->empty && n->disk->repository != shared) ||
 		    (is_usable && n->disk->free_bytes <= best->disk->free_bytes))
 			continue;
 		best = n;
 		is_usable = true;
 	}
-	return best->node.id;
+	return best != NULL ? best->node.id : 0;
 }
 
 /* ---- both RPCs ---- */
@@ -140,7 +148,9 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, Store__Volume
 	move.target = &target;
 	move.worker = to->node.id;
 	move.accepts_loss = w->rpc->kind == JSL_STORE_RPC(RECOVER_VOLUME);
-	move.snapshot = move.accepts_loss ? w->rpc->snapshot : NULL;
+	if (move.accepts_loss)
+		move.snapshot =
+			w->rpc->empty ? (char *)JSL_SNAPSHOT_EMPTY : w->rpc->snapshot;
 	move.changed_at = jsl_store__now(s);
 	v.move = &move;
 	JSL_STORE_SET(&v, former_generation, v.generation);
@@ -209,26 +219,27 @@ void jsl_store__serve_move_volume(struct jsl_store *s, struct jsl_store_waiter *
 void jsl_store__serve_recover_volume(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const Store__Volume *v = find_movable(s, w);
+	const Store__RpcRequest *rpc = w->rpc;
 	const struct jsl_store_node *n;
+	uint64_t target;
 
 	if (v == NULL)
 		return;
-	n = jsl_store__lister(s, v);
-	if (w->rpc->snapshot == NULL || !jsl_is_snapshot_id(w->rpc->snapshot))
+	target = rpc->worker != 0 ? rpc->worker : choose_target(s, rpc, v);
+	if (!rpc->empty && (rpc->snapshot == NULL || !jsl_is_snapshot_id(rpc->snapshot)))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "snapshot must be the id of a snapshot");
 	else if (jsl_store__volume_usage(s, v) != NULL && JSL_RULE(S50_LOST))
 		jsl_store__refuse(s, w, CONFLICT,
 				  "the volume %s is not lost, because worker %" PRIu64
-				  " has it; restore the snapshot without --accept-loss",
+				  " has it; restore a snapshot without --accept-loss, or "
+				  "import an archive",
 				  v->name, v->worker);
-	else if (n == NULL && w->rpc->worker == 0)
+	else if (target == 0)
 		jsl_store__refuse(
-			s, w, UNAVAILABLE,
-			"no worker can restore a snapshot; start one that has restic "
-			"and takes volumes");
-	else if ((n = find_target(s, w, v,
-				  w->rpc->worker != 0 ? w->rpc->worker
-						      : choose_target(s, v, n))) != NULL)
+			s, w, UNAVAILABLE, "no worker can %s and takes volumes",
+			rpc->empty ? "take the volume; start one that runs version 0.6"
+				   : "restore a snapshot; start one that has restic");
+	else if ((n = find_target(s, w, v, target)) != NULL)
 		begin(s, w, *v, n);
 }

@@ -120,13 +120,22 @@ static struct entry *list_visible(struct jsl_store *s, const struct jsl_store_wa
 
 /* ---- finding one ---- */
 
-static bool has_id(const struct entry *e, const char *text)
+static bool spells(const char *text, uint64_t id)
 {
-	char id[17];
+	char digits[17];
 
-	snprintf(id, sizeof(id), "%016" PRIx64,
-		 e->is_old_copy ? e->volume.generation : e->volume.id);
-	return strcmp(id, text) == 0;
+	snprintf(digits, sizeof(digits), "%016" PRIx64, id);
+	return strcmp(digits, text) == 0;
+}
+
+/* A gateway of 0.5 shows the generation as the id of an old copy. A repeated adoption
+ * finds the copy that has become the volume. */
+static bool has_id(const struct entry *e, const Store__RpcRequest *rpc)
+{
+	if ((e->is_old_copy || rpc->accept_loss) &&
+	    spells(rpc->name, jsl_copy_id(&e->volume)))
+		return true;
+	return spells(rpc->name, e->is_old_copy ? e->volume.generation : e->volume.id);
 }
 
 /* The lowest rank is what @rpc means. An id beats a name, which any user can choose. */
@@ -136,7 +145,7 @@ static int rank_of(const struct entry *e, const Store__RpcRequest *rpc)
 
 	if (e->standing == UNCLAIMED && rpc->kind == JSL_STORE_RPC(ADOPT_VOLUME))
 		rank = 0;
-	if (has_id(e, rpc->name))
+	if (has_id(e, rpc))
 		return rank;
 	return strcmp(e->volume.name, rpc->name) == 0 ? DELETING + 2 + rank : INT_MAX;
 }
@@ -180,6 +189,9 @@ static Store__VolumeView view_of(const struct jsl_store *s, struct entry *e)
 	view.is_unclaimed = true;
 	view.has_is_old_copy = view.is_old_copy = e->is_old_copy;
 	view.usage = e->usage;
+	if (e->is_old_copy)
+		JSL_STORE_SET(&view, current_worker,
+			      jsl_state_volume(&s->state, e->volume.id)->worker);
 	return view;
 }
 
@@ -302,6 +314,23 @@ static void claim(struct jsl_store *s, struct jsl_store_waiter *w, Store__Volume
 		append(s, w, JSL_STORE_COMMAND(ADD_VOLUME), v);
 }
 
+/* Refuses @w while a move or a deployment relies on the directory of @v. */
+static bool check_idle(struct jsl_store *s, struct jsl_store_waiter *w,
+		       const Store__Volume *v)
+{
+	if (v->move != NULL)
+		jsl_store__refuse(s, w, CONFLICT,
+				  "the volume %s is being moved; try again when it has "
+				  "arrived",
+				  v->name);
+	else if (jsl_store__volume_is_rolling_out(s, v))
+		jsl_store__refuse(s, w, CONFLICT,
+				  "a deployment of %s is starting with this volume; try "
+				  "again when it has finished",
+				  v->name);
+	return !w->replied;
+}
+
 /* ---- deletion ---- */
 
 static void delete_attached(struct jsl_store *s, struct jsl_store_waiter *w,
@@ -312,17 +341,7 @@ static void delete_attached(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "the function %s uses this volume; delete the function "
 				  "first (jsl-client undeploy %s)",
 				  v->name, v->name);
-	else if (v->move != NULL)
-		jsl_store__refuse(s, w, CONFLICT,
-				  "the volume %s is being moved; try again when it has "
-				  "arrived",
-				  v->name);
-	else if (jsl_store__volume_is_rolling_out(s, v))
-		jsl_store__refuse(s, w, CONFLICT,
-				  "a deployment of %s is starting with this volume; try "
-				  "again when it has finished",
-				  v->name);
-	else
+	else if (check_idle(s, w, v))
 		append(s, w, JSL_STORE_COMMAND(DELETE_VOLUME), v);
 }
 
@@ -357,7 +376,7 @@ static void delete_unclaimed(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	e->volume.owner = JSL_STATE_ADMIN;
 	e->volume.state = JSL_VOLUME_STATE(DELETING);
-	if (w->rpc->repeated && !has_id(e, w->rpc->name))
+	if (w->rpc->repeated && !has_id(e, w->rpc))
 		jsl_store__refuse(s, w, STORE__CODE__AMBIGUOUS,
 				  "the request was interrupted, and %s now names an "
 				  "unclaimed volume; to delete that, name it by its id",
@@ -400,8 +419,12 @@ static void adopt(struct jsl_store *s, struct jsl_store_waiter *w, Store__Volume
 
 	if (jsl_state_volume_of(st, v->name) != NULL)
 		jsl_store__refuse(s, w, CONFLICT,
-				  "the name %s has another volume; delete that one first",
-				  v->name);
+				  "the name %s has another volume, which has the current "
+				  "data; save the unclaimed one with `jsl-client volume "
+				  "%016" PRIx64
+				  " export FILE`, and import that archive if "
+				  "you need its data",
+				  v->name, v->id);
 	else if (!jsl_state_volume_may_take_name(st, v))
 		jsl_store__refuse(
 			s, w, CONFLICT,
@@ -412,6 +435,25 @@ static void adopt(struct jsl_store *s, struct jsl_store_waiter *w, Store__Volume
 	else if (jsl_store__check_volume(s, w, v, jsl_state_settings(st, v->name),
 					 newest != NULL ? newest->request : NULL))
 		claim(s, w, v);
+}
+
+/* A name is not enough, because a repeated RPC would find the other directory. */
+static void adopt_old_copy(struct jsl_store *s, struct jsl_store_waiter *w,
+			   Store__Volume *copy)
+{
+	const Store__Volume *current = jsl_state_volume(&s->state, copy->id);
+	char text[JSL_COPY_TEXT_MAX];
+
+	if (!w->rpc->accept_loss || !spells(w->rpc->name, jsl_copy_id(copy)))
+		jsl_store__refuse(s, w, CONFLICT, "%s",
+				  jsl_copy_explain(copy, current->worker, text));
+	else if (w->rpc->key_name != NULL)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "an old copy gets the owner of the volume %s; remove "
+				  "owner (--owner)",
+				  current->name);
+	else if (check_idle(s, w, current))
+		append(s, w, JSL_STORE_COMMAND(ADOPT_COPY), copy);
 }
 
 /* The owner on the disk is ignored: in another history, any key may have its number. */
@@ -428,11 +470,13 @@ void jsl_store__serve_adopt_volume(struct jsl_store *s, struct jsl_store_waiter 
 	if (owner == NULL) {
 		jsl_store__refuse(s, w, STORE__CODE__NOT_FOUND,
 				  "owner: there is no API key %.64s", key_name);
+	} else if (e.is_old_copy) {
+		adopt_old_copy(s, w, &e.volume);
 	} else if (e.standing == UNCLAIMED) {
 		e.volume.owner = owner->key->number;
 		adopt(s, w, &e.volume);
 	} else if (e.standing == ATTACHED && w->rpc->repeated &&
-		   e.volume.owner == owner->key->number) {
+		   (e.volume.owner == owner->key->number || w->rpc->accept_loss)) {
 		reply_with(s, w, &e, 1);
 	} else {
 		refuse_standing(s, w, &e);

@@ -51,6 +51,8 @@ struct jsl_store_io {
 	int (*add_hosts)(void *arg, const Store__Endpoint *e, struct jsl_rollout *to);
 	/* Appends @run to the log of its function on this node. May be NULL. */
 	void (*log_run)(void *arg, const struct jsl_store_logged_run *run);
+	/* Writes a warning to the log of this node. May be NULL. */
+	void (*warn)(void *arg, const char *text);
 };
 
 struct jsl_store_opts {

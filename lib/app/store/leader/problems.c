@@ -2,6 +2,7 @@
 /* The problems of functions at the leader; see problems.h. */
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -213,25 +214,87 @@ static void merge_schedules(struct jsl_store *s)
 	}
 }
 
-/* A worker that has the disk reports the problems of its volumes itself. */
+__attribute__((format(printf, 4, 5))) static void
+merge_text(struct jsl_store *s, const struct jsl_state_version *v,
+	   Store__FunctionProblem__Code code, const char *fmt, ...)
+{
+	Store__FunctionProblem p = problem_of(v, code);
+	char message[JSL_FUNCTION_PROBLEM_TEXT_MAX];
+	va_list args;
+
+	va_start(args, fmt);
+	vsnprintf(message, sizeof(message), fmt, args);
+	va_end(args);
+	p.message = message;
+	merge(s, &p);
+}
+
+/* Only the repository knows whether the volume has snapshots. */
+static void merge_lost(struct jsl_store *s, const struct jsl_state_version *v,
+		       const Store__Volume *volume)
+{
+	const struct jsl_store_node *n =
+		jsl_order_get(&s->session.nodes.by_id, volume->worker);
+
+	merge_text(s, v, JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE),
+		   "The function %s is down, because its volume is on worker %" PRIu64
+		   ", which %s. If the disk is lost, check whether jsl-client volume %s "
+		   "snapshots lists any. An administrator can then run jsl-client volume "
+		   "%s restore latest --accept-loss, or start again without data by "
+		   "naming empty in place of latest.",
+		   volume->name, volume->worker,
+		   n != NULL && n->disk != NULL
+			   ? "has another directory of volumes now. First check that its "
+			     "disk is mounted at volumes { dir }, and restart the worker"
+			   : "is down or cannot use that disk. Start the worker",
+		   volume->name, volume->name);
+}
+
+/* Compares @volume and its worker @home, which may be NULL, with the worker @n. */
+static void merge_comparison(struct jsl_store *s, const struct jsl_state_version *v,
+			     const Store__Volume *volume,
+			     const struct jsl_store_node *home,
+			     const struct jsl_store_node *n)
+{
+	const Store__VolumeUsage *u = jsl_store__directory(n, volume->id);
+	char text[JSL_COPY_TEXT_MAX];
+
+	if (u != NULL &&
+	    jsl_copy_role_of(volume, n->disk->disk, u->generation) == JSL_COPY_UNKNOWN)
+		merge_text(s, v, JSL_FUNCTION_PROBLEM(VOLUME_OLD_COPY), "%s: %s",
+			   volume->name,
+			   jsl_copy_explain(&(Store__Volume){.disk = n->disk->disk,
+							     .generation = u->generation,
+							     .worker = n->node.id},
+					    volume->worker, text));
+	if (home != NULL && home->disk->has_password && n->disk->has_password &&
+	    home->disk->repository == n->disk->repository &&
+	    home->disk->password != n->disk->password)
+		merge_text(s, v, JSL_FUNCTION_PROBLEM(SNAPSHOT_PASSWORD),
+			   "Worker %" PRIu64
+			   " cannot restore the snapshots that worker %" PRIu64
+			   " takes of the volume %s, because their snapshot passwords "
+			   "differ. Give all workers the same volumes { password-file }, "
+			   "but keep both passwords until each repository opens with it.",
+			   n->node.id, home->node.id, volume->name);
+}
+
+/* A worker that has the disk reports the other problems of its volumes itself. */
 static void merge_volume(struct jsl_store *s, const Store__Volume *volume)
 {
 	const struct jsl_state_version *v =
 		jsl_state_function(&s->state, volume->name, 0);
-	char message[JSL_FUNCTION_PROBLEM_TEXT_MAX];
-	Store__FunctionProblem p;
+	const struct jsl_store_node *home =
+		jsl_store__disk_reporter(s, volume->disk, NULL);
 
-	if (v == NULL || jsl_store__disk_reporter(s, volume->disk, NULL) != NULL)
-		return;
-	snprintf(message, sizeof(message),
-		 "The function %s is down, because its volume is on worker %" PRIu64
-		 ", which is down or no longer has that disk. Start the worker. If the "
-		 "disk is lost, an administrator can run jsl-client volume %s restore "
-		 "latest --accept-loss.",
-		 volume->name, volume->worker, volume->name);
-	p = problem_of(v, JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE));
-	p.message = message;
-	merge(s, &p);
+	if (v != NULL && home == NULL)
+		merge_lost(s, v, volume);
+	for (size_t i = 0; v != NULL && i < s->session.nodes.by_id.n; i++) {
+		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
+
+		if (n->disk != NULL)
+			merge_comparison(s, v, volume, home, n);
+	}
 }
 
 /* A worker of a later release may know further codes. */

@@ -2,6 +2,7 @@
 /* The leader's side of volumes; see volumes.h. */
 
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "app/store/leader/capacity.h"
 #include "app/store/leader/disks.h"
@@ -175,9 +176,10 @@ static void check_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 	else if (second != NULL)
 		jsl_store__refuse(s, w, STORE__CODE__VOLUME_UNAVAILABLE,
 				  "the workers %" PRIu64 " and %" PRIu64
-				  " both have the disk of the volume, so one of them has "
-				  "a copy; stop that worker, and deploy again",
-				  first->node.id, second->node.id);
+				  " both have the disk of the volume, whose current data "
+				  "is on worker %" PRIu64
+				  "; stop the worker with the copy, and deploy again",
+				  first->node.id, second->node.id, v->worker);
 	else if (first == NULL && !jsl_store__awaits_disks(s))
 		jsl_store__refuse(s, w, STORE__CODE__VOLUME_UNAVAILABLE,
 				  "the volume is on worker %" PRIu64
@@ -287,11 +289,20 @@ void jsl_store__append_volume(struct jsl_store *s, Store__Command__Kind kind,
 /* The first worker that reports a disk to a new leader may have only a copy of it. */
 static void follow(struct jsl_store *s, Store__Volume v, const struct jsl_store_node *to)
 {
-	v.worker = to->node.id;
-	if (jsl_store__awaits_disks(s) && JSL_RULE(S49_GRACE))
+	char text[2 * JSL_STORE_TEXT_MAX];
+
+	if (jsl_store__awaits_disks(s) && JSL_RULE(S49_GRACE)) {
 		s->session.volumes.looks_again = true;
-	else
-		jsl_store__append_volume(s, STORE__COMMAND__KIND__FOLLOW_DISK, v);
+		return;
+	}
+	snprintf(text, sizeof(text),
+		 "the volume %s changes from worker %" PRIu64 " to worker %" PRIu64
+		 ", which now has its directory of volumes",
+		 v.name, v.worker, to->node.id);
+	if (s->opts.io->warn != NULL)
+		s->opts.io->warn(s->opts.arg, text);
+	v.worker = to->node.id;
+	jsl_store__append_volume(s, STORE__COMMAND__KIND__FOLLOW_DISK, v);
 }
 
 /*
@@ -341,8 +352,7 @@ void jsl_store__take_disk(struct jsl_store *s, struct jsl_store_node *n,
 {
 	if (n->disk == NULL && report == NULL)
 		return;
-	if (n->disk == NULL || report == NULL || n->disk->disk != report->disk)
-		jsl_store__problems_of_volumes_changed(s);
+	jsl_store__problems_of_volumes_changed(s);
 	if (n->disk != NULL && (report == NULL || n->disk->disk != report->disk))
 		s->session.volumes.lost_at = jsl_store__now(s);
 	jsl_store__set_disk(s, n, report);

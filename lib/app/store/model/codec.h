@@ -23,7 +23,8 @@
 #define JSL_STORE_FORMAT_0_3 2
 #define JSL_STORE_FORMAT_0_4 3
 #define JSL_STORE_FORMAT_0_5 4
-#define JSL_STORE_FORMAT     JSL_STORE_FORMAT_0_5 /* the newest */
+#define JSL_STORE_FORMAT_0_6 5
+#define JSL_STORE_FORMAT     JSL_STORE_FORMAT_0_6 /* the newest */
 
 #define JSL_STORE_HASH_LEN 32
 /* Bytes of a packed Request. Its Job takes the rest of an entry of the journal. */

@@ -13,6 +13,7 @@
 #define JSL_SNAPSHOT_ID_MAX 64
 /* In place of an id in a recovery: the volume starts again without data. */
 #define JSL_SNAPSHOT_EMPTY "empty"
+#define JSL_COPY_TEXT_MAX  352 /* bytes */
 
 enum jsl_copy_role {
 	JSL_COPY_UNKNOWN, /* it stays until an administrator decides */
@@ -25,6 +26,24 @@ enum jsl_copy_role {
 enum jsl_copy_role jsl_copy_role_of(const Store__Volume *v, uint64_t disk,
 				    uint64_t generation);
 
+/** The id by which users name the old @copy. A cloned disk has the same generations. */
+static inline uint64_t jsl_copy_id(const Store__Volume *copy)
+{
+	return copy->generation ^ copy->disk;
+}
+
+/** Writes which copy is current, and what to do with the old @copy. Returns @ret_text. */
+const char *jsl_copy_explain(const Store__Volume *copy, uint64_t current_worker,
+			     char ret_text[JSL_COPY_TEXT_MAX]);
+
+/**
+ * V1. True if @worker has a clone of the disk of @records. It must then give its disk a
+ * new id, which turns its volumes into old copies that no record follows.
+ */
+bool jsl_disk_is_clone(const Store__DiskVolumes *records, uint64_t worker);
+
 bool jsl_is_snapshot_id(const char *text);
+/** Also accepts JSL_SNAPSHOT_EMPTY. */
+bool jsl_is_recovery_source(const char *text);
 
 #endif

@@ -10,10 +10,9 @@
 #define NUMBERS_PER_FORMAT 100
 
 static const char *const releases[] = {
-	[JSL_STORE_FORMAT_0_2] = "0.2",
-	[JSL_STORE_FORMAT_0_3] = "0.3",
-	[JSL_STORE_FORMAT_0_4] = "0.4",
-	[JSL_STORE_FORMAT_0_5] = "0.5",
+	[JSL_STORE_FORMAT_0_2] = "0.2", [JSL_STORE_FORMAT_0_3] = "0.3",
+	[JSL_STORE_FORMAT_0_4] = "0.4", [JSL_STORE_FORMAT_0_5] = "0.5",
+	[JSL_STORE_FORMAT_0_6] = "0.6",
 };
 
 static_assert(JSL_COUNT(releases) == JSL_STORE_FORMAT + 1, "each format has a release");

@@ -27,6 +27,8 @@ static const char *const code_names[JSL_FUNCTION_PROBLEM_CODES] = {
 	[JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE)] = "volume_unavailable",
 	[JSL_FUNCTION_PROBLEM(SNAPSHOT_FAILING)] = "snapshot_failing",
 	[JSL_FUNCTION_PROBLEM(SNAPSHOT_OVERDUE)] = "snapshot_overdue",
+	[JSL_FUNCTION_PROBLEM(VOLUME_OLD_COPY)] = "volume_old_copy",
+	[JSL_FUNCTION_PROBLEM(SNAPSHOT_PASSWORD)] = "snapshot_password",
 };
 
 const char *jsl_function_problem_str(Store__FunctionProblem__Code code)

@@ -11,7 +11,7 @@
 #include "app/store/model/order.h"
 
 #define JSL_FUNCTION_PROBLEM(code)    STORE__FUNCTION_PROBLEM__CODE__##code
-#define JSL_FUNCTION_PROBLEM_CODES    (JSL_FUNCTION_PROBLEM(SNAPSHOT_OVERDUE) + 1)
+#define JSL_FUNCTION_PROBLEM_CODES    (JSL_FUNCTION_PROBLEM(SNAPSHOT_PASSWORD) + 1)
 #define JSL_FUNCTION_PROBLEM_TEXT_MAX 800 /* bytes of a message */
 
 #define JSL_FUNCTION_PROBLEMS_OF_WORKER	 500 /* in a report to the leader */

@@ -65,6 +65,20 @@ static bool delete_copy(struct jsl_move_draft *d, const Store__Volume *by)
 	return true;
 }
 
+/* The directory that was in use stays, as an old copy. */
+static bool adopt_copy(Store__Volume *v, const Store__Volume *by)
+{
+	if (!jsl_volume_is_attached(v) || v->move != NULL ||
+	    (jsl_copy_role_of(v, by->disk, by->generation) != JSL_COPY_UNKNOWN &&
+	     JSL_RULE(S50_ADOPT)))
+		return false;
+	v->disk = by->disk;
+	v->generation = by->generation;
+	v->has_former_generation = false;
+	v->worker = by->worker;
+	return true;
+}
+
 static bool is_same_move(const Store__VolumeMove *a, const Store__VolumeMove *b)
 {
 	return a != NULL && b != NULL &&
@@ -82,6 +96,8 @@ bool jsl_move_draft(struct jsl_move_draft *d, const struct jsl_state *st,
 		return begin(v, st, c);
 	if (c->kind == JSL_STORE_COMMAND(DELETE_COPY))
 		return c->owner == JSL_STATE_ADMIN && delete_copy(d, by);
+	if (c->kind == JSL_STORE_COMMAND(ADOPT_COPY))
+		return c->owner == JSL_STATE_ADMIN && adopt_copy(v, by);
 	if (!is_same_move(now->move, by->move))
 		return false;
 	if (c->kind == JSL_STORE_COMMAND(FINISH_MOVE))

@@ -472,6 +472,8 @@ static int change_function(struct jsl_state *st, Store__Command *c,
 		r = put_version(st, c, e);
 	if (r == 0 && c->settings != NULL)
 		r = change_settings(st, c, restarts);
+	if (r == 0 && volume != NULL)
+		r = jsl_volumes_return_password(st, volume);
 	return r == 0 && volume != NULL ? jsl_volumes_replace(st, volume, e) : r;
 }
 
@@ -515,6 +517,8 @@ static int delete_function(struct jsl_state *st, Store__Command *c,
 	if (v != NULL && JSL_RULE(S23) &&
 	    (st->format >= JSL_STORE_FORMAT_0_3 || !JSL_RULE(S17_NAMES)))
 		r = reserve_name(st, v, st->now_at + JSL_STATE_RESERVED_MS);
+	if (r == 0)
+		r = jsl_volumes_keep_password(st, c->name);
 	while ((v = jsl_state_function(st, c->name, 0)) != NULL)
 		unlist(st, v);
 	return r;

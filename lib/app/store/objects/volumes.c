@@ -70,7 +70,7 @@ int jsl_volumes_replace(struct jsl_state *st, const Store__Volume *next,
 	Store__Volume *old = jsl_state_volume(st, next->id);
 	int r = add_record(st, jsl_store_copy(&next->base));
 
-	e->has_other_disks = old->move != NULL;
+	e->has_other_disks = old->move != NULL || old->disk != next->disk;
 	note_change(st, next, e);
 	drop_record(st, old);
 	return r;
@@ -100,6 +100,7 @@ bool jsl_volumes_predict(const struct jsl_state *st, const Store__Command *c,
 	if (by->has_volume_mb || attached == NULL)
 		ret_next->size_mb = by->volume_mb;
 	JSL_STORE_SET(ret_next, was_deployed, true);
+	ret_next->has_password_hash = false; /* it returns to the settings */
 	return true;
 }
 
@@ -148,6 +149,35 @@ bool jsl_volumes_admits(const struct jsl_state *st, const Store__Command *c,
 	       (!jsl_volumes_gives_data_away(st, c) &&
 		jsl_state_volume_obstacle(st, ret_next, &merged.settings, NULL) ==
 			JSL_VOLUME_NO_OBSTACLE);
+}
+
+/* ---- the password of a deleted function ---- */
+
+int jsl_volumes_keep_password(struct jsl_state *st, const char *name)
+{
+	const Store__Settings *settings = jsl_state_settings(st, name);
+	const Store__Volume *v = jsl_state_volume_of(st, name);
+	struct jsl_state_effect unused = {0}; /* workers need not learn of it */
+	Store__Volume next;
+
+	if (v == NULL || !settings->has_password_hash || !JSL_RULE(S49_PASSWORD) ||
+	    (st->format < JSL_STORE_FORMAT_0_6 && JSL_RULE(S17_PASSWORD)))
+		return 0;
+	next = *v;
+	JSL_STORE_SET(&next, password_hash, settings->password_hash);
+	return jsl_volumes_replace(st, &next, &unused);
+}
+
+int jsl_volumes_return_password(struct jsl_state *st, const Store__Volume *next)
+{
+	const Store__Volume *now = jsl_state_volume(st, next->id);
+	Store__Settings settings = *jsl_state_settings(st, next->name);
+
+	if (!now->has_password_hash || settings.has_password_hash)
+		return 0;
+	settings.name = next->name;
+	JSL_STORE_SET(&settings, password_hash, now->password_hash);
+	return jsl_state_set_settings(st, &settings);
 }
 
 /* ---- commands ---- */
@@ -222,6 +252,7 @@ static bool revise(const struct jsl_state *st, const Store__Command *c, Store__V
 		return jsl_volume_is_pending(&before) || !JSL_RULE(S49_ABANDON);
 	default:
 		v->state = JSL_VOLUME_STATE(DELETING);
+		v->has_password_hash = false;
 		return may_change(st, c, &before) && v->move == NULL &&
 		       (jsl_state_function(st, v->name, 0) == NULL ||
 			!JSL_RULE(S49_DEPLOYED));
@@ -247,6 +278,8 @@ static int change(struct jsl_state *st, Store__Command *c, struct jsl_state_effe
 static int move(struct jsl_state *st, Store__Command *c, struct jsl_state_effect *e)
 {
 	bool has_caller = c->kind == JSL_STORE_COMMAND(BEGIN_MOVE);
+	bool changes_directory = c->kind == JSL_STORE_COMMAND(FINISH_MOVE) ||
+				 c->kind == JSL_STORE_COMMAND(ADOPT_COPY);
 	struct jsl_move_draft d;
 	const Store__Volume *now;
 	int r;
@@ -258,7 +291,7 @@ static int move(struct jsl_state *st, Store__Command *c, struct jsl_state_effect
 	    !jsl_move_draft(&d, st, c, now) || !jsl_volume_is_sound(&d.volume))
 		return jsl_command_refuse(e, STORE__CODE__SUPERSEDED);
 	r = jsl_volumes_replace(st, &d.volume, e);
-	if (r < 0 || c->kind != JSL_STORE_COMMAND(FINISH_MOVE) || e->n_touched == 0)
+	if (r < 0 || !changes_directory || e->n_touched == 0)
 		return r;
 	return restart_function(st, jsl_state_volume(st, c->volume->id)->name);
 }
@@ -389,6 +422,7 @@ static const struct jsl_command_type commands[] = {
 	{JSL_STORE_COMMAND(FINISH_MOVE), JSL_STORE_FORMAT_0_5, move},
 	{JSL_STORE_COMMAND(ABORT_MOVE), JSL_STORE_FORMAT_0_5, move},
 	{JSL_STORE_COMMAND(DELETE_COPY), JSL_STORE_FORMAT_0_5, move},
+	{JSL_STORE_COMMAND(ADOPT_COPY), JSL_STORE_FORMAT_0_6, move},
 };
 
 const struct jsl_object_kind jsl_volume_kind = {

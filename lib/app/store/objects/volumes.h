@@ -41,6 +41,11 @@ bool jsl_volumes_gives_data_away(const struct jsl_state *st, const Store__Comman
 bool jsl_volumes_admits(const struct jsl_state *st, const Store__Command *c,
 			Store__Volume *ret_next);
 
+/** Before the function @name is deleted: its volume, if any, keeps its password. */
+int jsl_volumes_keep_password(struct jsl_state *st, const char *name);
+/** Before @next replaces its record: gives a kept password to a function without one. */
+int jsl_volumes_return_password(struct jsl_state *st, const Store__Volume *next);
+
 /** Replaces the record with the id of @next by a copy of @next. */
 int jsl_volumes_replace(struct jsl_state *st, const Store__Volume *next,
 			struct jsl_state_effect *e);
