@@ -31,6 +31,53 @@ public class Notes implements HttpHandler {
     }
 }"""
 
+# Who may use a route that is not a GET. Each value lists the clients that must be refused.
+ANY_KEY = {"anonymous"}  # it runs code, or changes only the client's own jobs and files
+DEPLOYERS = ANY_KEY | {"submit-only owner"}
+ANY_OWNER = ANY_KEY | {"other key"}  # it only inspects an instance
+OWNER = DEPLOYERS | ANY_OWNER
+HOSTING = OWNER | {"owner without hosting"}
+ADMINS = HOSTING
+CALL: set[str] = set()  # the function's access and password decide
+DECISIONS: dict[str, tuple[set[str], Any]] = {
+    "POST /compileandrun": (ANY_KEY, None),
+    "POST /api/v2/execute": (ANY_KEY, None),
+    "POST /api/v2/piston/execute": (ANY_KEY, None),
+    "POST /jobs": (ANY_KEY, None),
+    "POST /jobs/cancel": (ANY_KEY, None),
+    "POST /jobs/{id}/cancel": (ANY_KEY, None),
+    "DELETE /jobs/{id}": (ANY_KEY, None),
+    "POST /files": (ANY_KEY, None),
+    "POST /grade-sheet": (DEPLOYERS, {}),
+    "POST /fn/{name}": (CALL, None),
+    "POST /functions/{name}": (CALL, None),
+    "POST /2015-03-31/functions/{name}/invocations": (CALL, None),
+    "PUT /functions/{name}": (HOSTING, {"source": SOURCE}),
+    "PATCH /functions/{name}": (HOSTING, {"concurrency": 5}),
+    "DELETE /functions/{name}": (OWNER, None),
+    "POST /functions/{name}/rollback": (HOSTING, None),
+    "POST /functions/{name}/exec": (HOSTING, {"main": "Notes"}),
+    "POST /functions/{name}/regrade": (OWNER, None),
+    "POST /functions/{name}/heap-dump": (ANY_OWNER, None),
+    "POST /functions/{name}/profile": (ANY_OWNER, None),
+    "PUT /functions/{name}/password": (HOSTING, {"password": "a long password"}),
+    "DELETE /functions/{name}/password": (OWNER, None),
+    "PUT /functions/{name}/aliases/{alias}": (OWNER, {"version": 1}),
+    "DELETE /functions/{name}/aliases/{alias}": (OWNER, None),
+    "PATCH /volumes/{name}": (OWNER, {"volume_mb": 7}),
+    "DELETE /volumes/{name}": (OWNER, None),
+    "PUT /volumes/{name}/import": (OWNER, pack(note=b"forbidden")),
+    "POST /volumes/{name}/snapshots": (OWNER, None),
+    "DELETE /volumes/{name}/snapshots/{snapshot}": (OWNER, None),
+    "POST /volumes/{name}/restore": (OWNER, {"snapshot": "0123abcd"}),
+    "POST /volumes/{name}/move": (OWNER, {"worker": 2}),
+    "POST /volumes/{name}/adopt": (ADMINS, None),
+    "PUT /keys/{name}": (ADMINS, None),
+    "DELETE /keys/{name}": (ADMINS, None),
+    "POST /keys/{name}/secret": (ADMINS, None),
+    "POST /voters": (ADMINS, None),
+}
+
 cluster = Cluster(token="token-of-the-test").start()
 admin = Client(cluster.gateway.http).with_token(cluster.gateway.token)
 ann, bob = (admin.with_new_key(name, hosting=True) for name in ("ann", "bob"))
@@ -96,6 +143,7 @@ class Routes(unittest.TestCase):
         self.assertEqual(saved.headers["Content-Type"], "application/gzip")
         self.assertIn('filename="notes.tar.gz"', saved.headers["Content-Disposition"])
         transfer(404, "GET", "export?data=replaced")
+        transfer(404, "GET", "export?data=previous")
         files = {"note": b"second", "ballast": random.randbytes(5 * MB)}
         self.assertEqual(transfer(200, "PUT", "import", pack(**files)).json["files"], 2)
         self.assertEqual(export(), files)
@@ -129,7 +177,48 @@ class Routes(unittest.TestCase):
         warning, = ann.ok("POST", "/functions/notes/rollback").json["warnings"]
         self.assertIn("only the code", warning)
 
-    def test_6_the_volume_outlives_its_function(self) -> None:
+    def expect_refusals(self, who: str, client: Client, *statuses: int) -> None:
+        for route, (refused, body) in DECISIONS.items():
+            method, path = route.format(name="notes", id="0" * 32, alias="prod",
+                                        snapshot="0123abcd").split()
+            if who in refused:
+                with self.subTest(who=who, route=route):
+                    response = client.send(method, path, body)
+                    self.assertIn(response.status, statuses, response.text)
+
+    def test_6_each_route_that_changes_something_checks_its_client(self) -> None:
+        self.assertEqual(set(DECISIONS), {
+            f"{method.upper()} {path}" for path, item in admin.document["paths"].items()
+            for method in item if method not in ("get", "parameters")})
+        self.expect_refusals("anonymous", admin.with_token(""), 401)
+        self.expect_refusals("other key", bob, 403, 404)
+        admin.expect(200, "PUT", "/keys/ann", {"submit_only": True})
+        self.expect_refusals("submit-only owner", ann, 403)
+        admin.expect(200, "PUT", "/keys/ann", {"submit_only": False, "hosting": False})
+        self.expect_refusals("owner without hosting", ann, 403)
+        admin.expect(200, "PUT", "/keys/ann", {"hosting": True})
+        self.assertEqual(export(), {"note": b"first"})
+
+    def test_7_mistakes_about_snapshots_are_named(self) -> None:
+        self.assertIn("no running worker 7",
+                      ann.refusal(404, "GET", VOLUME + "/snapshots?worker=7", None))
+        self.assertIn("id of a snapshot",
+                      ann.refusal(400, "DELETE", VOLUME + "/snapshots/latest", None))
+        empty: dict[str, Any] = {"snapshot": "empty"}
+        self.assertIn("accept_loss", ann.refusal(400, "POST", VOLUME + "/restore", empty))
+        ann.expect(403, "POST", VOLUME + "/restore", {**empty, "accept_loss": True})
+
+    def test_8_the_password_stays_with_the_volume(self) -> None:
+        ann.expect(200, "PUT", "/functions/notes/password", {"password": "a long password"})
+        ann.expect(204, "DELETE", "/functions/notes")
+        self.assertTrue(ann.expect(200, "GET", VOLUME)["has_password"])
+        ann.expect(201, "PUT", "/functions/notes", {"source": SOURCE, "access": "public"})
+        stranger = caller.with_token("")
+        self.assertEqual(stranger.send("GET", "/fn/notes/").status, 401)
+        self.assertEqual(stranger.with_password("a long password").ok("GET", "/fn/notes/").text,
+                         "first")
+
+    def test_9_the_volume_outlives_its_function(self) -> None:
         self.assertEqual(ann.expect(409, "DELETE", VOLUME)["code"], "volume_conflict")
         ann.expect(204, "DELETE", "/functions/notes")
         self.assertFalse(ann.expect(200, "GET", VOLUME)["deployed"])

@@ -180,7 +180,8 @@ static struct audit describe_volume(const Store__RpcRequest *q)
 		a.verb = "resized";
 		fields = json_pack("{s:o}", "volume_mb", jsl_json_integer(q->volume_mb));
 	} else if (q->kind == JSL_STORE_RPC(ADOPT_VOLUME)) {
-		a.verb = "adopted";
+		a.verb = q->accept_loss ? "adopted in place of the current data"
+					: "adopted";
 		fields = json_pack("{s:s?}", "owner", q->key_name);
 	} else if (q->kind == JSL_STORE_RPC(MOVE_VOLUME)) {
 		a.verb = "sent to another worker";

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "app/gateway/core/auth.h"
 #include "app/gateway/core/exchange.h"
 #include "app/gateway/core/store_link.h"
 #include "app/gateway/render/json.h"
@@ -486,6 +487,20 @@ void jsl_exchange_resume(struct jsl_exchange *x,
 	jsl_reader_deinit(&r);
 }
 
+static void handle_for_deployer(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
+
+	if (key != NULL && key->submit_only)
+		jsl_reader_refuse(r, 403,
+				  "the API key %s is submit-only, so it cannot change a "
+				  "function or its data; an administrator can lift that "
+				  "restriction",
+				  key->name);
+	else
+		x->route->api(x, r);
+}
+
 void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 {
 	const struct jsl_route_binding *b = arg;
@@ -505,5 +520,6 @@ void jsl_exchange_begin(void *arg, struct jsl_http_req *req)
 	jsl_http_on_gone(req, on_gone, x);
 	if (!jsl_route_is_plain(x->route) && !jsl_http_is_call(req))
 		jsl_http_set(req, "Cache-Control", "no-store");
-	jsl_exchange_resume(x, x->route->api);
+	jsl_exchange_resume(x, x->route->needs_deployer ? handle_for_deployer
+							: x->route->api);
 }

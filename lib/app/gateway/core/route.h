@@ -37,6 +37,8 @@ struct jsl_route {
 	bool takes_file;    /* each body is a stream of up to file-mb */
 	bool takes_archive; /* likewise, but only a body with the type of a jar or zip */
 	bool pipes_body;    /* each body is a stream of any size, which it passes on */
+	/* S38: submit-only API keys get 403, even if the leader would not refuse them. */
+	bool needs_deployer;
 	/* See struct jsl_http_route. */
 	bool is_probe, looks_up, has_hosts;
 	jsl_http_gate_fn gate;

@@ -7,10 +7,22 @@
 
 #include "app/gateway/render/store.h"
 #include "app/gateway/render/volume.h"
+#include "app/store/model/copies.h"
 
 static bool has_text(const char *text)
 {
 	return text != NULL && text[0] != '\0';
+}
+
+static void set_text(json_t **o, const char *name, const char *text)
+{
+	if (has_text(text))
+		jsl_json_set(o, name, jsl_json_text(text));
+}
+
+static json_t *render_id(uint64_t id)
+{
+	return json_sprintf("%016" PRIx64, id);
 }
 
 static const char *state_of(const Store__VolumeView *view)
@@ -58,9 +70,13 @@ static void add_snapshots(json_t **o, const Store__VolumeUsage *usage)
 		jsl_json_set(o, "last_snapshot",
 			     jsl_render_snapshot(usage->last_snapshot));
 	jsl_json_set(o, "pending_snapshots", jsl_json_integer(usage->pending_snapshots));
-	if (has_text(usage->snapshot_problem))
-		jsl_json_set(o, "snapshot_problem",
-			     jsl_json_text(usage->snapshot_problem));
+	set_text(o, "snapshot_problem", usage->snapshot_problem);
+	if (usage->undo != NULL)
+		jsl_json_set(o, "undo",
+			     json_pack("{s:o,s:s,s:s?}", "time",
+				       jsl_render_time(usage->undo->time), "cause",
+				       usage->undo->cause, "snapshot",
+				       usage->undo->snapshot));
 	if (usage->has_progress_bytes)
 		jsl_json_set(o, "progress_bytes",
 			     jsl_json_integer(usage->progress_bytes));
@@ -76,8 +92,7 @@ static void add_move(json_t **o, const Store__Volume *v)
 			     json_pack("{s:o,s:s?}", "worker",
 				       jsl_json_integer(v->move->worker), "snapshot",
 				       v->move->snapshot));
-	if (has_text(v->move_problem))
-		jsl_json_set(o, "move_problem", jsl_json_text(v->move_problem));
+	set_text(o, "move_problem", v->move_problem);
 }
 
 static const char *repository_of(const Store__VolumeView *view)
@@ -99,7 +114,28 @@ static void add_usage(json_t **o, const Store__VolumeUsage *usage)
 		jsl_json_set(o, "discarded", jsl_render_time(usage->discarded));
 	if (usage->replaced != 0)
 		jsl_json_set(o, "replaced", jsl_render_time(usage->replaced));
+	if (usage->previous != 0)
+		jsl_json_set(o, "previous", jsl_render_time(usage->previous));
+	set_text(o, "discarded_by", usage->discarded_by);
+	set_text(o, "replaced_by", usage->replaced_by);
 	add_snapshots(o, usage);
+}
+
+/* Its worker gets no record, so it cannot know where the current data is. */
+static void mark_old_copy(json_t **o, const Store__VolumeView *view)
+{
+	const Store__Volume *v = view->volume;
+	char text[JSL_COPY_TEXT_MAX];
+
+	jsl_json_set(
+		o, "id",
+		render_id(view->has_current_worker ? jsl_copy_id(v) : v->generation));
+	jsl_json_set(o, "old_copy", json_true());
+	jsl_json_set(o, "current_id", render_id(v->id));
+	if (!view->has_current_worker)
+		return;
+	jsl_json_set(o, "current_worker", jsl_json_integer(view->current_worker));
+	set_text(o, "problem", jsl_copy_explain(v, view->current_worker, text));
 }
 
 json_t *jsl_render_volume(const Store__VolumeView *view)
@@ -108,9 +144,7 @@ json_t *jsl_render_volume(const Store__VolumeView *view)
 	json_t *o = json_object();
 
 	jsl_json_set(&o, "name", jsl_json_text(v->name));
-	jsl_json_set(
-		&o, "id",
-		json_sprintf("%016" PRIx64, view->is_old_copy ? v->generation : v->id));
+	jsl_json_set(&o, "id", render_id(v->id));
 	jsl_json_set(&o, "owner",
 		     has_text(view->key_name) ? jsl_json_text(view->key_name)
 					      : json_null());
@@ -120,14 +154,18 @@ json_t *jsl_render_volume(const Store__VolumeView *view)
 	jsl_json_set(&o, "created", jsl_render_time(v->created));
 	jsl_json_set(&o, "state", jsl_json_text(state_of(view)));
 	jsl_json_set(&o, "deployed", json_boolean(view->is_deployed));
+	if (v->has_password_hash)
+		jsl_json_set(&o, "has_password", json_true());
 	add_move(&o, v);
 	if (view->usage == NULL)
 		return o;
 	add_usage(&o, view->usage);
 	if (view->has_lister)
 		jsl_json_set(&o, "repository", jsl_json_text(repository_of(view)));
-	if (has_text(view->usage->problem) && v->move == NULL)
-		jsl_json_set(&o, "problem", jsl_json_text(view->usage->problem));
+	if (v->move == NULL)
+		set_text(&o, "problem", view->usage->problem);
+	if (view->is_old_copy)
+		mark_old_copy(&o, view);
 	return o;
 }
 

@@ -14,12 +14,13 @@
 #include "base/log.h"
 #include "base/util.h"
 
-static const char *const data_words[] = {"live", "discarded", "replaced"};
+static const char *const data_words[] = {"live", "discarded", "replaced", "previous"};
 static const char *const compression_words[] = {"none", "gzip", "zstd"};
 
 const struct jsl_field jsl_fields_export[] = {
 	{"data", .kind = JSL_FIELD_WORD, .words = data_words,
-	 .max = JSL_COUNT(data_words) - 1, .rule = "live, discarded or replaced"},
+	 .max = JSL_COUNT(data_words) - 1,
+	 .rule = "live, discarded, replaced or previous"},
 	{"compression", .kind = JSL_FIELD_WORD, .words = compression_words,
 	 .max = JSL_COUNT(compression_words) - 1, .rule = "none, gzip or zstd"},
 	{0},
@@ -82,9 +83,18 @@ static void send_archive(struct jsl_exchange *x, const struct jsl_volume_request
 static void on_record(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	const struct jsl_volume_request *q = jsl_volume_request_of(x);
+	const Store__VolumeUsage *usage = reply->volumes[0]->usage;
 
 	if (!jsl_volume_request_aim(x, reply->volumes[0]))
 		return;
+	/* A worker of 0.5 would export the live data instead. */
+	if (q->message.data == FUNCTIONS__VOLUME_REQUEST__DATA__PREVIOUS &&
+	    (usage == NULL || usage->previous == 0)) {
+		jsl_exchange_problem(x, 404, "not_found",
+				     "the worker of the volume reports no previous data "
+				     "from before a failed release");
+		return;
+	}
 	if (!jsl_http_is_head(x->req)) {
 		jsl_volume_request_send(x);
 		return;

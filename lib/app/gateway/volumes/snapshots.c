@@ -11,6 +11,10 @@
 #include "app/gateway/volumes/snapshots.h"
 #include "app/gateway/volumes/volumes.h"
 #include "app/gateway/volumes/worker.h"
+#include "app/store/model/features.h"
+#include "base/cleanup.h"
+
+#define ID_RULE "the id of a snapshot, which has 8 hexadecimal digits"
 
 const struct jsl_field jsl_fields_snapshots[] = {
 	{"worker", .kind = JSL_FIELD_NUMBER, .min = 1, .max = INT64_MAX},
@@ -24,12 +28,25 @@ const struct jsl_field jsl_fields_take_snapshot[] = {
 
 const struct jsl_field jsl_fields_restore_volume[] = {
 	{"snapshot", .kind = JSL_FIELD_TEXT, .required = true,
-	 .is_ok = jsl_is_snapshot_id,
-	 .rule = "the id of a snapshot, which has 8 hexadecimal digits"},
+	 .is_ok = jsl_is_recovery_source, .rule = ID_RULE},
 	{"accept_loss", .kind = JSL_FIELD_BOOL},
 	{"worker", .kind = JSL_FIELD_NUMBER, .min = 1, .max = INT64_MAX},
 	{0},
 };
+
+/* Whether the node @id lacks @feature. Returns @if_down if no such node is up. */
+static bool lacks(const struct jsl_exchange *x, uint64_t id, uint64_t feature,
+		  bool if_down)
+{
+	size_t n;
+	jsl_autofree struct jsl_node_info *infos =
+		jsl_gateway_cluster_members(&x->gateway->cluster, &n);
+
+	for (size_t i = 0; i < n; i++)
+		if (infos[i].id == id)
+			return (infos[i].features & feature) == 0;
+	return if_down;
+}
 
 /* ---- listing ---- */
 
@@ -52,9 +69,20 @@ static void respond_with_list(struct jsl_exchange *x, const struct jsl_volume_re
 static void ask_lister(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
 	struct jsl_volume_request *q = jsl_volume_request_of(x);
+	char detail[JSL_HTTP_DETAIL_MAX];
 
 	if (!jsl_volume_request_aim(x, reply->volumes[0]))
 		return;
+	if (q->message.has_worker && q->message.worker != q->worker &&
+	    lacks(x, q->message.worker, JSL_FEATURE_VOLUMES, true)) {
+		snprintf(detail, sizeof(detail),
+			 "the cluster has no running worker %" PRIu64
+			 "; name one that jsl-client status lists, or omit worker "
+			 "(--worker)",
+			 q->message.worker);
+		jsl_exchange_problem(x, 404, "not_found", detail);
+		return;
+	}
 	if (q->message.has_worker)
 		q->worker = q->message.worker;
 	else if (reply->volumes[0]->has_lister)
@@ -108,6 +136,48 @@ void jsl_api_take_snapshot(struct jsl_exchange *x, struct jsl_reader *r)
 		jsl_volume_fetch(x, r, ask_worker);
 }
 
+/* ---- forgetting one ---- */
+
+static void respond_forgotten(struct jsl_exchange *x, const struct jsl_volume_request *q,
+			      const Functions__VolumeReply *reply,
+			      struct jsl_stream *archive)
+{
+	(void)reply;
+	(void)archive;
+	jsl_volume_request_audit(x, q);
+	jsl_exchange_no_content(x, NULL);
+}
+
+static void ask_to_forget(struct jsl_exchange *x, const Store__RpcReply *reply)
+{
+	if (lacks(x, reply->volumes[0]->volume->worker, JSL_FEATURE_COPIES, false))
+		jsl_exchange_refuse(
+			x,
+			&(Store__RpcReply){.code = STORE__CODE__UPGRADING,
+					   .detail = (char *)"forgetting a snapshot "
+							     "needs version 0.6 on the "
+							     "worker of the volume; "
+							     "upgrade that worker"});
+	else
+		ask_worker(x, reply);
+}
+
+void jsl_api_forget_snapshot(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	struct jsl_volume_request *q = jsl_volume_request_new(
+		x, r, JSL_VOLUME_REQUEST(FORGET), respond_forgotten);
+	jsl_autofree char *id = jsl_http_last_segment(x->req);
+
+	if (q == NULL || id == NULL || !jsl_is_snapshot_id(id)) {
+		jsl_reader_refuse(r, 400, "the path must end with " ID_RULE);
+		return;
+	}
+	snprintf(q->snapshot, sizeof(q->snapshot), "%s", id);
+	q->message.snapshot = q->snapshot;
+	JSL_STORE_SET(&q->message, is_admin, jsl_http_key(x->req) == NULL);
+	jsl_volume_fetch(x, r, ask_to_forget);
+}
+
 /* ---- restoring ---- */
 
 /* V7: the volume moves to another directory, without its source. */
@@ -118,6 +188,7 @@ static void recover(struct jsl_exchange *x, struct jsl_reader *r,
 
 	rpc.kind = JSL_STORE_RPC(RECOVER_VOLUME);
 	rpc.snapshot = q->snapshot;
+	rpc.has_empty = rpc.empty = !jsl_is_snapshot_id(q->snapshot);
 	rpc.has_worker = q->message.has_worker;
 	rpc.worker = q->message.worker;
 	jsl_volume_begin_move(x, r, &rpc);
@@ -138,6 +209,10 @@ static bool read_restore(struct jsl_exchange *x, struct jsl_reader *r,
 		return false;
 	snprintf(q->snapshot, sizeof(q->snapshot), "%s", q->message.snapshot);
 	q->message.snapshot = q->snapshot;
+	if (!q->message.accept_loss && !jsl_is_snapshot_id(q->snapshot))
+		return jsl_reader_refuse(r, 400,
+					 "only a lost volume can start empty, and that "
+					 "needs accept_loss (--accept-loss)");
 	return q->message.accept_loss || !q->message.has_worker ||
 	       jsl_reader_refuse(
 		       r, 400,

@@ -19,6 +19,7 @@ const struct jsl_field jsl_fields_adopt_volume[] = {
 	{"owner", .kind = JSL_FIELD_TEXT, .member = "key_name",
 	 .is_ok = jsl_fields_is_owner,
 	 .rule = "the name of an API key, or " JSL_STORE_ADMIN_NAME},
+	{"accept_loss", .kind = JSL_FIELD_BOOL},
 	{0},
 };
 
@@ -115,6 +116,7 @@ void jsl_api_adopt_volume(struct jsl_exchange *x, struct jsl_reader *r)
 		return;
 	if (q.key_name != NULL && strcmp(q.key_name, JSL_STORE_ADMIN_NAME) == 0)
 		q.key_name = NULL;
+	q.has_accept_loss = q.accept_loss; /* false needs no new format (S17) */
 	jsl_audit_rpc(x, &q, show_one);
 }
 

@@ -22,6 +22,23 @@ static bool is_import(const struct jsl_volume_request *q)
 	return q->message.kind == JSL_VOLUME_REQUEST(IMPORT);
 }
 
+void jsl_volume_request_audit(const struct jsl_exchange *x,
+			      const struct jsl_volume_request *q)
+{
+	const char *verb = is_import(q) ? "imported" : "restored";
+	char text[JSL_SNAPSHOT_ID_MAX + 64];
+
+	if (q->message.kind == JSL_VOLUME_REQUEST(FORGET))
+		snprintf(text, sizeof(text), "snapshot %s %sforgotten", q->snapshot,
+			 q->is_uncertain ? "may have been " : "");
+	else if (q->is_uncertain)
+		snprintf(text, sizeof(text), "may have been %s", verb);
+	else
+		snprintf(text, sizeof(text), "%s%s%s", verb,
+			 is_import(q) ? "" : " from the snapshot ", q->snapshot);
+	jsl_audit_volume(x->gateway, q->name, text, q->client);
+}
+
 static void end_request(struct jsl_exchange *x, void *context)
 {
 	const struct jsl_gateway_cluster *cluster = &x->gateway->cluster;
@@ -30,10 +47,7 @@ static void end_request(struct jsl_exchange *x, void *context)
 	if (q->request_id != 0)
 		cluster->cancel_request(cluster->arg, q->request_id);
 	if (q->is_uncertain)
-		jsl_audit_volume(x->gateway, q->name,
-				 is_import(q) ? "may have been imported"
-					      : "may have been restored",
-				 q->client);
+		jsl_volume_request_audit(x, q);
 }
 
 static const struct jsl_context_type request_context = {
@@ -75,6 +89,7 @@ static const struct error {
 	[REPLY(NO_SPACE)] = {507, "no_space"},
 	[REPLY(UNAVAILABLE)] = {503, "volume_unavailable"},
 	[REPLY(REPOSITORY)] = {502, "repository_failed"},
+	[REPLY(FORBIDDEN)] = {403, "forbidden"},
 };
 
 static void fail(struct jsl_exchange *x, Functions__VolumeReply__Code code,
@@ -93,7 +108,7 @@ static const char *remedy_for(const struct jsl_volume_request *q)
 	if (q->is_uncertain && is_import(q))
 		return ", so the volume has either its old data or all of the archive; "
 		       "try again when it is back";
-	if (q->is_uncertain)
+	if (q->is_uncertain && q->message.kind == JSL_VOLUME_REQUEST(RESTORE))
 		return ", so the volume has either its old data or all of the snapshot; "
 		       "try again when it is back";
 	if (q->message.kind == JSL_VOLUME_REQUEST(RESTORE))
@@ -121,11 +136,12 @@ static void fail_by_worker(struct jsl_exchange *x, const char *cause)
 static const char *find_conflict(const Store__VolumeView *view,
 				 Functions__VolumeRequest__Kind kind)
 {
-	if (view->is_old_copy && kind == JSL_VOLUME_REQUEST(EXPORT))
+	if (view->is_unclaimed && kind == JSL_VOLUME_REQUEST(EXPORT))
 		return NULL;
 	if (view->is_old_copy)
-		return "this is an old copy of the volume, which can only be exported or "
-		       "deleted";
+		return "this is an old copy of the volume, which can only be exported, "
+		       "adopted or deleted; the name of its function means the current "
+		       "data";
 	if (view->is_unclaimed)
 		return "the volume is unclaimed, so an administrator must adopt it first";
 	if (view->volume->state == STORE__VOLUME__STATE__CREATING)
@@ -146,7 +162,7 @@ bool jsl_volume_request_aim(struct jsl_exchange *x, const Store__VolumeView *vie
 	q->message.id = v->id;
 	q->message.generation = v->generation;
 	q->message.owner = v->owner;
-	q->message.has_is_old_copy = q->message.is_old_copy = view->is_old_copy;
+	q->message.has_is_old_copy = q->message.is_old_copy = view->is_unclaimed;
 	q->worker = v->worker;
 	snprintf(q->name, sizeof(q->name), "%s", v->name);
 	if (conflict != NULL)
@@ -193,8 +209,7 @@ void jsl_volume_request_send(struct jsl_exchange *x)
 	if (r < 0)
 		fail_by_worker(x, jsl_strerror(r));
 	else
-		q->is_uncertain =
-			is_import(q) || q->message.kind == JSL_VOLUME_REQUEST(RESTORE);
+		q->is_uncertain = is_import(q) || q->message.snapshot != NULL;
 }
 
 void jsl_volume_respond_replaced(struct jsl_exchange *x,
@@ -202,14 +217,12 @@ void jsl_volume_respond_replaced(struct jsl_exchange *x,
 				 const Functions__VolumeReply *reply,
 				 struct jsl_stream *archive)
 {
-	char verb[JSL_SNAPSHOT_ID_MAX + 32];
+	json_t *o = json_pack("{s:o,s:o}", "bytes", jsl_json_integer(reply->bytes),
+			      "files", jsl_json_integer(reply->files));
 
 	(void)archive;
-	snprintf(verb, sizeof(verb), "restored from the snapshot %s", q->snapshot);
-	jsl_audit_volume(x->gateway, q->name, is_import(q) ? "imported" : verb,
-			 q->client);
-	jsl_exchange_respond(x, 200,
-			     json_pack("{s:o,s:o}", "bytes",
-				       jsl_json_integer(reply->bytes), "files",
-				       jsl_json_integer(reply->files)));
+	if (reply->message != NULL && reply->message[0] != '\0')
+		jsl_json_set(&o, "warning", jsl_json_text(reply->message));
+	jsl_volume_request_audit(x, q);
+	jsl_exchange_respond(x, 200, o);
 }

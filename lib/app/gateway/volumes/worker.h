@@ -33,7 +33,7 @@ struct jsl_volume_request {
 	/* Private. */
 	jsl_volume_reply_fn on_success;
 	uint64_t request_id; /* 0: no reply is due */
-	bool is_uncertain;   /* the worker may replace the data without telling us */
+	bool is_uncertain;   /* the worker may make a change without telling us */
 };
 
 /** Attaches a request to @x. Returns NULL with a refusal in @r. */
@@ -46,6 +46,10 @@ struct jsl_volume_request *jsl_volume_request_of(const struct jsl_exchange *x);
 /** Directs the request of @x to @view. Returns false after an error response. */
 bool jsl_volume_request_aim(struct jsl_exchange *x, const Store__VolumeView *view);
 void jsl_volume_request_send(struct jsl_exchange *x);
+
+/** Logs an import, a restore or a forgotten snapshot. */
+void jsl_volume_request_audit(const struct jsl_exchange *x,
+			      const struct jsl_volume_request *q);
 
 /** The response to an import or a restore; it is a jsl_volume_reply_fn. */
 void jsl_volume_respond_replaced(struct jsl_exchange *x,

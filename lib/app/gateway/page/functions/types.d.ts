@@ -67,6 +67,10 @@ interface Volume extends Record<"id" | "name" | "path" | "state", string> {
 	last_snapshot?: Snapshot;
 	pending_snapshots?: number;
 	snapshot_problem?: string;
+	discarded?: string;
+	discarded_by?: string;
+	replaced?: string;
+	replaced_by?: string;
 }
 
 /** The optional fields are present in a list. */

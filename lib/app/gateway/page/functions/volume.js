@@ -3,7 +3,7 @@
 import { lost, request } from "../api.js";
 import { field } from "../dialog.js";
 import { $, action, el, fill, notice, small } from "../dom.js";
-import { count, size, visible } from "../format.js";
+import { count, date, size, visible } from "../format.js";
 import { download } from "../transfer.js";
 import { facts, textInput, usageMeter } from "./controls.js";
 import { change, current, release } from "./current.js";
@@ -77,6 +77,10 @@ function volumeUsage(volume) {
 	return [volumeMeter(volume), el("span", "", `${size(used_bytes)} of ${size(max)}`), mark];
 }
 
+/** A worker of 0.5 reports no cause. */
+const asideRows = (title, time, cause) =>
+	time ? [[title, date(time), cause ? small(`cause: ${visible(cause)}`) : ""]] : [];
+
 /** @param {Volume} volume */
 function rowsOf(volume) {
 	const { name, path, files, worker, repository } = volume;
@@ -85,6 +89,8 @@ function rowsOf(volume) {
 		["Path", el("code", "", visible(path)), small(`on worker ${worker}`)],
 		["Usage", ...volumeUsage(volume), files === undefined ? "" : small(count(files, "file"))],
 		...(repository ? [["Snapshots", REPOSITORIES[repository]]] : []),
+		...asideRows("Discarded", volume.discarded, volume.discarded_by),
+		...asideRows("Replaced", volume.replaced, volume.replaced_by),
 		...(problem ? [["Problem", el("span", "bad", visible(problem))]] : []),
 		["Export", el("code", "", `jsl-client volume ${name} export ${name}.tar`)],
 	];
