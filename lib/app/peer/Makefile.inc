@@ -1,9 +1,9 @@
 # The parts of jsl-peer. jsl-gateway --dev uses them, too.
 noinst_LTLIBRARIES += %D%/libjsl-peer.la
 
-%C%_libjsl_peer_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
+%C%_libjsl_peer_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(EVENT_CFLAGS)
 %C%_libjsl_peer_la_LIBADD = lib/app/volumes/libjsl-volumes.la \
-	proto/libjsl-volume-proto.la $(EVENT_LIBS)
+	proto/libjsl-volume-proto.la $(CRYPTO_LIBS) $(EVENT_LIBS)
 %C%_libjsl_peer_la_SOURCES = \
 	%D%/daemon.c %D%/daemon.h \
 	%D%/java.c %D%/java.h \

@@ -197,4 +197,28 @@ class Losses(Case):
         self.shop.await_rows("first")
 
 
+class Passwords(Case):
+    def test_health_names_a_worker_with_another_password(self) -> None:
+        def change(text: str, encoding: str) -> None:
+            """A request makes the worker read the file at once."""
+            own.write_text(text, encoding)
+            wait_for("the worker", lambda: self.api.try_send(
+                "GET", f"/volumes/shop/snapshots?worker={other.id}").status in (200, 502))
+
+        home, other, password = self.home(), self.next_peer(), self.repository.password
+        other.stop()
+        own = self.cluster.write_secret("own-password", "another password")
+        config = (self.cluster.dir / "jsl.conf").read_text()
+        (self.cluster.dir / f"{other.name}.conf").write_text(
+            config.replace(str(self.repository.password_file), str(own)))
+        other.start()
+        for encoding in "utf-8-sig", "utf-16":
+            change("another password", encoding)
+            self.shop.await_warning(
+                "snapshot_password",
+                f"Worker {other.id} cannot restore the snapshots that worker {home.id} takes")
+            change(password + "\r\n", encoding)
+            wait_for("the end of the warning", lambda: not self.shop.warnings())
+
+
 unittest.main()

@@ -14,6 +14,7 @@ from fixture import BIN, Cluster, DevCluster, wait_for
 from fixture.sleep import wait_for_state
 from ledger_function import Ledger
 from separate_disks import SeparateDisks, volumes_of
+from tar_bytes import pack, unpack
 
 
 class ThreePeers(unittest.TestCase):
@@ -41,18 +42,43 @@ class ThreePeers(unittest.TestCase):
         self.cluster.start()
         self.shop.await_rows("first")
         self.assertEqual(self.shop.volume()["worker"], self.other.id)
+        wait_for("the line in the log", lambda: f"shop changes from worker {self.home.id} to "
+                 f"worker {self.other.id}" in self.cluster.logs())
         self.assertEqual(self.shop.lines("hooks"), ["v1"])
 
-    def test_a_copied_directory_blocks_starts(self) -> None:
+    def test_a_copied_directory_serves_only_if_an_administrator_chooses_it(self) -> None:
+        api = self.shop.api
         self.other.stop()
         shutil.rmtree(volumes_of(self.other))
         subprocess.check_call(["cp", "-a", volumes_of(self.home), volumes_of(self.other)])
+        self.shop.add("second")
         self.other.start()
-        self.shop.await_warning("volume_unavailable", "copies of the same directory")
-        self.assertEqual(self.shop.try_release("v2").json["code"], "volume_unavailable")
-        self.other.stop()
-        wait_for("a release", lambda: self.shop.try_release("v2").status < 300)
-        self.shop.await_rows("first")
+        self.shop.await_warning("volume_old_copy", f"current data is on worker {self.home.id}")
+        self.home.stop()
+        self.other.kill()
+        self.other.start()
+        self.shop.await_warning("volume_unavailable", f"is on worker {self.home.id}")
+        self.home.start()
+        self.shop.await_rows("first", "second")
+        for worker, rows in (self.other, ["first"]), (self.home, ["first", "second"]):
+            copy, = wait_for("the old copy", lambda: [
+                v for v in api.retry("GET", "/volumes").json["volumes"] if v.get("old_copy")])
+            self.assertEqual(copy["worker"], worker.id)
+            self.assertIn(f"volume {copy['id']} export", copy["problem"])
+            archive = api.retry("GET", f"/volumes/{copy['id']}/export").data
+            self.assertEqual(unpack(archive)["rows"].decode().split(), rows)
+            api.expect(409, "POST", f"/volumes/{copy['id']}/adopt")
+            api.expect(200, "POST", f"/volumes/{copy['id']}/adopt", {"accept_loss": True})
+            self.shop.await_rows(*rows)
+
+    def test_a_lost_volume_starts_empty_and_takes_an_import(self) -> None:
+        self.home.kill()
+        self.shop.await_warning("volume_unavailable", "naming empty")
+        self.assertEqual(self.shop.try_restore("empty", accept_loss=True).status, 202)
+        wait_for("the new directory", self.shop.volume, lambda v: v["state"] == "ready")
+        wait_for("the import", lambda: self.shop.api.send(
+            "PUT", "/volumes/shop/import", pack(rows=b"saved\n")).status == 200)
+        self.shop.await_rows("saved")
 
 
 class OnePeer(unittest.TestCase):

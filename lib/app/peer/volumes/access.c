@@ -73,21 +73,20 @@ enum jsl_arbiter_access volume__access_of(struct peer_volume *v,
 		return JSL_ARBITER_UNKNOWN;
 	v->is_unclaimed = role == JSL_COPY_UNKNOWN;
 	if (v->is_unclaimed)
-		return bar(v, JSL_ARBITER_CLOSED, "%s",
-			   record == NULL ? "the cluster has no record of the volume; an "
-					    "administrator can adopt or delete it"
-					  : "this is an old copy of the volume; an "
-					    "administrator can export or delete it");
+		return bar(v, JSL_ARBITER_CLOSED,
+			   "the cluster does not use this directory; an administrator "
+			   "can export, adopt or delete it");
 	v->keeps_repository = role == JSL_COPY_OBSOLETE;
 	if ((v->keeps_repository || record->state == STORE__VOLUME__STATE__DELETING) &&
 	    !records->has_duplicate)
 		return bar(v, JSL_ARBITER_DELETED, "the volume is being deleted");
 	if (records->has_duplicate)
-		return bar(v, JSL_ARBITER_NO_STARTS,
-			   "the workers %" PRIu64 " and %" PRIu64
-			   " have copies of the same "
-			   "directory of volumes; stop one of them, and remove its copy",
-			   worker, records->duplicate);
+		return bar(
+			v, JSL_ARBITER_NO_STARTS,
+			"the workers %" PRIu64 " and %" PRIu64 " have copies of the same "
+			"directory of volumes, and the current data is on worker %" PRIu64
+			"; stop or upgrade the other worker",
+			worker, records->duplicate, record->worker);
 	if (record->move != NULL)
 		return bar(v, JSL_ARBITER_CLOSED, "the volume is being moved");
 	if (record->state != STORE__VOLUME__STATE__READY || record->worker != worker)

@@ -32,8 +32,8 @@
 #define NEW	       ".new" /* ends the name of a volume until it is complete */
 #define CHECKSUM_BYTES sizeof(uint64_t)
 #define PASSWORD_BYTES 32
-#define STATE_MAX      4096 /* bytes */
-#define NAMES_MAX      64   /* bytes that a path has beyond the disk's directory */
+#define STATE_MAX      16384 /* bytes */
+#define NAMES_MAX      64    /* bytes that a path has beyond the disk's directory */
 
 /* The key of the checksum names the format. */
 static const uint8_t format_key[16] = "jsl volume 1";
@@ -125,13 +125,14 @@ static uint64_t parse_id(const char *text, const char *end)
 
 /* ---- the disk ---- */
 
-static int create_disk_id(struct volume_disk *disk)
+int volume_disk_renew_id(struct volume_disk *disk)
 {
 	char text[PATH_MAX];
 	int r;
 
-	while (disk->id == 0)
+	do
 		evutil_secure_rng_get_bytes(&disk->id, sizeof(disk->id));
+	while (disk->id == 0);
 	snprintf(text, sizeof(text), ID_FORMAT "\n", disk->id);
 	r = replace_file(disk->dir, DISK_ID, text, strlen(text));
 	snprintf(text, sizeof(text), "%s/..", disk->dir);
@@ -154,7 +155,7 @@ static int claim_disk(struct volume_disk *disk)
 		return disk->lock_fd == -EWOULDBLOCK ? -EBUSY : disk->lock_fd;
 	n = read_file(dir_fd, DISK_ID, text, sizeof(text) - 1);
 	if (n < 0)
-		return n == -ENOENT ? create_disk_id(disk) : (int)n;
+		return n == -ENOENT ? volume_disk_renew_id(disk) : (int)n;
 	disk->id = parse_id(text, "\n");
 	/* A killed worker may have left a new volume that is not durable yet. */
 	return disk->id != 0 ? sync_dir(disk->dir) : -EBADMSG;

@@ -42,6 +42,8 @@ struct volume_disk {
 
 /** Creates @dir if it is missing. -EBUSY: another worker has it; -EBADMSG: a bad id. */
 int volume_disk_open(struct volume_disk *ret_disk, const char *dir);
+/** Gives @disk a new id. After an error, that id lasts only until the worker stops. */
+int volume_disk_renew_id(struct volume_disk *disk);
 void volume_disk_close(struct volume_disk *disk);
 /** Removes the directory @dir of a disk that has no volumes or repositories. */
 void volume_disk_remove(const char *dir);

@@ -4,9 +4,12 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+
+#include <openssl/evp.h>
 
 #include <jsl/err.h>
 
@@ -16,6 +19,14 @@
 #include "base/cleanup.h"
 #include "base/format.h"
 #include "base/which.h"
+#include "text/encoding.h"
+#include "text/line_ends.h"
+
+#define PASSWORD_MAX 4096 /* bytes of a file that gets a fingerprint */
+#define BLANKS	     " \t\n\v\f"
+
+/* The least cost of a key in a restic repository: 32 MB, and about 0.1 s. */
+enum { SCRYPT_N = 32768, SCRYPT_R = 8, SCRYPT_BYTES_MAX = 64 << 20 };
 
 static char *without_last_slashes(const char *location)
 {
@@ -32,7 +43,7 @@ int volume_repositories_init(struct volume_repositories *r, const struct jsl_con
 	const char *location = conf->volumes.repository;
 
 	*r = (struct volume_repositories){.conf = conf};
-	snprintf(r->host, sizeof(r->host), "jsl-%016" PRIx64, disk);
+	volume_repositories_set_disk(r, disk);
 	r->base = location != NULL ? without_last_slashes(location)
 				   : jsl_format("%s/" VOLUME_REPOSITORIES, dir);
 	if (r->base == NULL)
@@ -53,10 +64,64 @@ void volume_repositories_deinit(struct volume_repositories *r)
 	free(r->restic);
 }
 
+void volume_repositories_set_disk(struct volume_repositories *r, uint64_t disk)
+{
+	snprintf(r->host, sizeof(r->host), "jsl-%016" PRIx64, disk);
+}
+
+/* Returns the password as restic gets it, in @buffer. It is empty after any failure. */
+static struct jsl_bytes read_password(const char *path, char buffer[PASSWORD_MAX])
+{
+	jsl_autoclose int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
+	ssize_t n = fd < 0 ? -1 : pread(fd, buffer, PASSWORD_MAX, 0);
+	struct jsl_bytes text = {buffer, n > 0 && n < PASSWORD_MAX ? (size_t)n : 0};
+	jsl_autofree char *converted = NULL;
+	char why[JSL_ENCODING_TEXT_MAX];
+	struct jsl_encoding e = {0};
+
+	if (jsl_encoding_read(&e, &text, (struct jsl_bytes){0}, &converted, why) != 0 ||
+	    text.len >= PASSWORD_MAX)
+		text.len = 0;
+	jsl_copy_with_unix_lines(text, buffer);
+	jsl_encoding_deinit(&e);
+	buffer += strspn(buffer, BLANKS);
+	text = (struct jsl_bytes){buffer, strlen(buffer)};
+	while (text.len > 0 && strchr(BLANKS, buffer[text.len - 1]) != NULL)
+		text.len--;
+	return text;
+}
+
+/*
+ * V6. The leader gets the fingerprint and has the cluster's secret, so that secret would
+ * be no use as its key. The location is the key instead. Each guess costs as much as one
+ * against the repository, and 16 bits cannot confirm a guess.
+ */
+static void update_fingerprint(struct volume_repositories *r)
+{
+	char buffer[PASSWORD_MAX];
+	struct jsl_bytes password = read_password(r->password_file, buffer);
+	uint64_t digest =
+		password.len > 0 ? jsl_store_hash(0, password.data, password.len) : 0;
+	uint8_t bits[2];
+
+	if (digest != r->password_digest)
+		r->password_digest = 0;
+	if (digest != r->password_digest &&
+	    EVP_PBE_scrypt(password.data, password.len, (const uint8_t *)r->base,
+			   strlen(r->base), SCRYPT_N, SCRYPT_R, 1, SCRYPT_BYTES_MAX, bits,
+			   sizeof(bits)) == 1) {
+		r->password_digest = digest;
+		r->fingerprint = (uint32_t)bits[0] << 8 | bits[1];
+	}
+	explicit_bzero(buffer, sizeof(buffer));
+}
+
 void volume_repositories_find_restic(struct volume_repositories *r)
 {
 	const char *program = r->conf->volumes.restic;
 
+	if (r->hash != 0 && r->password_file != NULL)
+		update_fingerprint(r);
 	free(r->restic);
 	r->restic = program != NULL ? realpath(program, NULL) : jsl_which("restic");
 }
@@ -66,6 +131,8 @@ void volume_repositories_describe(const struct volume_repositories *r,
 {
 	if (volume_repositories_are_usable(r))
 		JSL_STORE_SET(report, repository, r->hash);
+	if (volume_repositories_are_usable(r) && r->password_digest != 0)
+		JSL_STORE_SET(report, password, r->fingerprint);
 }
 
 /* A base such as b2:BUCKET has no path yet, which follows after another colon. */

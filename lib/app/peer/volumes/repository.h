@@ -14,10 +14,13 @@
 struct volume_repositories {
 	const struct jsl_conf *conf;
 	char *base;	     /* each repository has a name below it */
-	char *password_file; /* only the tasks read it */
+	char *password_file; /* the tasks open it each time */
 	char *restic;	     /* NULL: it is not installed */
 	uint64_t hash;	     /* of a configured base, or 0 */
 	char host[32];
+	/* Of the password of a configured base. */
+	uint64_t password_digest; /* shows a change; 0: it cannot be read */
+	uint32_t fingerprint;
 };
 
 /**
@@ -28,7 +31,10 @@ int volume_repositories_init(struct volume_repositories *r, const struct jsl_con
 			     const char *dir, uint64_t disk);
 void volume_repositories_deinit(struct volume_repositories *r);
 
-/** Look for restic again, because it may be installed or removed at any time. */
+/** The disk of the volumes has got the new id @disk. */
+void volume_repositories_set_disk(struct volume_repositories *r, uint64_t disk);
+
+/** Looks for restic and reads the password again, because both may change at any time. */
 void volume_repositories_find_restic(struct volume_repositories *r);
 
 static inline bool volume_repositories_are_usable(const struct volume_repositories *r)
