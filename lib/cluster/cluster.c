@@ -511,6 +511,7 @@ static void finish_step(struct jsl_cluster *c)
 	jsl_cluster__outbox_advance(c, &c->caller.outbox);
 	jsl_cluster__server_advance(c);
 	leave_bad_disk(c);
+	jsl_cluster__journal_resign(c);
 	jsl_cluster__journal_advance(c);
 	jsl_cluster__run_probes(c);
 	jsl_cluster__update_slots(c);

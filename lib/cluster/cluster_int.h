@@ -28,9 +28,8 @@
 #define JSL_CLUSTER_CONNECT_US	  UINT64_C(1000000)
 #define JSL_CLUSTER_CONNECT_WAITS 30 /* so many times that, at most (R18) */
 /* Pause before a reconnect; it doubles from the minimum to the maximum. */
-#define JSL_CLUSTER_RETRY_MIN_US      UINT64_C(20000)
-#define JSL_CLUSTER_RETRY_MAX_US      UINT64_C(500000)
-#define JSL_CLUSTER_SNAPSHOT_RETRY_US UINT64_C(5000000)
+#define JSL_CLUSTER_RETRY_MIN_US UINT64_C(20000)
+#define JSL_CLUSTER_RETRY_MAX_US UINT64_C(500000)
 /* How long a leaving worker waits for a leader to accept its finished results. */
 #define JSL_CLUSTER_LEAVE_US UINT64_C(1000000)
 
@@ -340,6 +339,8 @@ void jsl_cluster__journal_watch(struct jsl_cluster *c);
 void jsl_cluster__journal_lead(struct jsl_cluster *c, bool leads);
 /* The journal's link to node @id is up or down. */
 void jsl_cluster__journal_peer(struct jsl_cluster *c, uint64_t id, bool up);
+/* L42: ends a leadership that the journal has given up. */
+void jsl_cluster__journal_resign(struct jsl_cluster *c);
 /* Connects to the leader while the queue's link to it is up, or closes that link. */
 void jsl_cluster__journal_advance(struct jsl_cluster *c);
 void jsl_cluster__journal_hello(struct jsl_cluster *c,

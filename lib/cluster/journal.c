@@ -9,6 +9,7 @@
 #include "base/list.h"
 #include "base/util.h"
 #include "cluster/cluster_int.h"
+#include "election/election_int.h"
 
 /* The link to voter @id, or 0. */
 static uint64_t link_of(const struct jsl_cluster *c, uint64_t id)
@@ -42,6 +43,7 @@ int jsl_cluster__step_journal(struct jsl_cluster *c, struct jsl_journal_event *e
 			c->io->send_journal(c->arg, link, &up.messages[i]);
 	}
 	c->io->journal(c->arg, &up);
+	c->election->lags = jsl_journal_lags(c->journal);
 	if (up.transfer_target != 0)
 		c->transfer_target = up.transfer_target;
 	if (up.voters != NULL) {
@@ -76,6 +78,16 @@ void jsl_cluster__journal_lead(struct jsl_cluster *c, bool leads)
 				       .leader = c->leader};
 
 	(void)jsl_cluster__step_journal(c, &ev);
+}
+
+void jsl_cluster__journal_resign(struct jsl_cluster *c)
+{
+	struct jsl_election_update up;
+
+	if (c->journal == NULL || c->saving || !jsl_journal_must_resign(c->journal))
+		return;
+	jsl_election__resign(c->election, c->now_us, &up);
+	(void)jsl_cluster__apply_election(c, &up);
 }
 
 void jsl_cluster__journal_peer(struct jsl_cluster *c, uint64_t id, bool up)
@@ -145,6 +157,15 @@ void jsl_cluster__journal_hello(struct jsl_cluster *c,
 	jsl_cluster__journal_peer(c, u->to.id, true);
 }
 
+/* When the next connect is due, or when the present one has taken too long. */
+static uint64_t connect_deadline(const struct jsl_cluster *c)
+{
+	const struct jsl_cluster_uplink *u = &c->journal_link;
+
+	return u->id != 0 ? u->deadline_us
+			  : jsl_max(u->deadline_us, jsl_journal_retry_us(c->journal));
+}
+
 void jsl_cluster__journal_advance(struct jsl_cluster *c)
 {
 	struct jsl_cluster_uplink *u = &c->journal_link;
@@ -152,7 +173,7 @@ void jsl_cluster__journal_advance(struct jsl_cluster *c)
 
 	if (u->id != 0 && (!wanted || u->to.id != c->uplink.to.id))
 		jsl_cluster__journal_disconnect(c);
-	if (!wanted || u->up || c->now_us < u->deadline_us)
+	if (!wanted || u->up || c->now_us < connect_deadline(c))
 		return;
 	if (u->id != 0) { /* no answer in time */
 		c->io->close(c->arg, u->id, false);
@@ -169,5 +190,5 @@ uint64_t jsl_cluster__journal_deadline(const struct jsl_cluster *c)
 
 	if (c->journal == NULL || !c->uplink.up || !c->uplink.journal || u->up)
 		return at;
-	return jsl_min(at, u->deadline_us);
+	return jsl_min(at, connect_deadline(c));
 }

@@ -503,12 +503,8 @@ int jsl_cluster__link_journal(struct jsl_cluster *c, uint64_t link,
 		return 0;
 	m->to = c->self.id;
 	r = jsl_cluster__step_journal(c, &ev);
-	if (r >= 0)
-		return r;
-	drop_link(c, link); /* the next link begins with a STATE */
-	/* Wait longer, because the leader copies its whole state for each attempt. */
-	if (of_leader && m->kind == JSL_JOURNAL_SNAPSHOT)
-		c->journal_link.deadline_us = c->now_us + JSL_CLUSTER_SNAPSHOT_RETRY_US;
+	if (r < 0)
+		drop_link(c, link); /* the next link begins with a STATE */
 	return r;
 }
 

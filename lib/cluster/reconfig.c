@@ -118,15 +118,23 @@ static void end_reconfig(struct jsl_cluster *c, enum jsl_node_change_end end)
 	reply(c, rc.link, &rc.request, end);
 }
 
-/* The voter with the highest id that follows this leader; 0: there is none. */
+/* The voter with the highest id that follows this leader; 0: there is none. Voters that
+ * get entries come first, because another one might return the leadership (L42). */
 static uint64_t find_transfer_target(const struct jsl_cluster *c)
 {
-	for (size_t i = c->voters.n; i-- > 0;)
-		if (c->voters.of[i].id != c->self.id &&
-		    jsl_election__transfer_check(c->election, c->voters.of[i].id,
-						 c->now_us) == 0)
-			return c->voters.of[i].id;
-	return 0;
+	uint64_t other = 0;
+
+	for (size_t i = c->voters.n; i-- > 0;) {
+		uint64_t id = c->voters.of[i].id;
+
+		if (jsl_election__transfer_check(c->election, id, c->now_us) != 0)
+			continue;
+		if (jsl_journal_behind(c->journal, id) != UINT64_MAX ||
+		    !JSL_RULE(L42_REMOVE))
+			return id;
+		other = jsl_max(other, id);
+	}
+	return other;
 }
 
 static enum jsl_node_change_end hand_over(struct jsl_cluster *c, uint64_t to)

@@ -13,6 +13,7 @@
 
 #include <string.h>
 
+#include "base/rule.h"
 #include "base/util.h"
 #include "election/election_int.h"
 
@@ -122,12 +123,23 @@ static uint32_t supporters(const struct jsl_election *e)
 	return mask;
 }
 
+/* L42: a voter that lags stands only after a round without agreement, or if the last
+ * leader has named it (R9). */
+static bool holds_back(const struct jsl_election *e)
+{
+	bool is_named =
+		e->transfer_target == e->id && e->now_us < e->transfer_target_until_us;
+
+	return e->lags && JSL_RULE(L42_STAND) && !is_named &&
+	       (e->stalls == 0 || !JSL_RULE(L42_LAST));
+}
+
 static bool stands(const struct jsl_election *e)
 {
 	switch (e->phase) {
 	case JSL_ELECTION__LOOK:
 		return may_vote(e) && e->now_us >= e->voters[e->self].excluded_until_us &&
-		       jsl_election__is_quorum(e, supporters(e));
+		       !holds_back(e) && jsl_election__is_quorum(e, supporters(e));
 	case JSL_ELECTION__PREPARE:
 	case JSL_ELECTION__LEAD: return true;
 	case JSL_ELECTION__PROMISE:

@@ -697,6 +697,15 @@ void jsl_election__send_list(struct jsl_election *e, uint64_t now_us, uint64_t i
 	end(e, ret_up);
 }
 
+void jsl_election__resign(struct jsl_election *e, uint64_t now_us,
+			  struct jsl_election_update *ret_up)
+{
+	assert(e->started && now_us >= e->now_us);
+	begin(e, now_us);
+	jsl_election__transfer(e, 0);
+	end(e, ret_up);
+}
+
 void jsl_election__start_over(struct jsl_election *e, uint64_t now_us,
 			      const struct jsl_voter_list *l,
 			      struct jsl_election_update *ret_up)

@@ -173,6 +173,7 @@ struct jsl_election {
 	bool retired;	 /* gave up its vote until the next start */
 	/* L10: this leader could not hand over while a record waits for the disk */
 	bool slow_disk;
+	bool lags; /* L42: its journal needs a snapshot */
 	/* L41: its record of list 0, if it has started without that list; or zeros */
 	struct jsl_election_record former;
 	bool had_vote;	   /* in this life, or by its record */
@@ -507,6 +508,9 @@ void jsl_election__set_former(struct jsl_election *e,
 /* A step that sends the list of voters to @id, which may not know that it has a vote. */
 void jsl_election__send_list(struct jsl_election *e, uint64_t now_us, uint64_t id,
 			     struct jsl_election_update *ret_up);
+/* R9: a step in which this node stops leading, and names no successor. */
+void jsl_election__resign(struct jsl_election *e, uint64_t now_us,
+			  struct jsl_election_update *ret_up);
 /* How many voters of @l follow this leader, itself included. */
 size_t jsl_election__n_following(const struct jsl_election *e,
 				 const struct jsl_voter_list *l);

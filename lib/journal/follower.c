@@ -104,6 +104,7 @@ static void send_state(struct jsl_journal *j)
 				     : jsl_journal__last_index(&j->log);
 
 	m->n_epoch_ends = jsl_journal__log_epoch_ends(&j->log, last, m->epoch_ends);
+	m->prev = j->log.base;
 	m->recovering = f->sent.recovering = !jsl_journal__counts(j);
 	m->list_number = f->sent.list_number = jsl_journal__adopted_list(j);
 	m->used = j->flags.used;

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/rule.h"
+#include "base/util.h"
 #include "journal/journal_int.h"
 
 /* Time until the next step after memory ran out. */
@@ -196,13 +197,17 @@ int jsl_journal_step(struct jsl_journal *j, const struct jsl_journal_event *ev,
 
 uint64_t jsl_journal_deadline(const struct jsl_journal *j)
 {
+	uint64_t at = UINT64_MAX;
+
 	if (j->more)
 		return j->now_us;
 	if (j->starved)
 		return j->now_us + RETRY_US;
+	if (j->leader.phase == JSL_JOURNAL__FETCH && j->takeover.stalled_us > j->now_us)
+		at = j->takeover.stalled_us;
 	if (jsl_journal__leads(j) && j->leader.hand_over_us > j->now_us)
-		return j->leader.hand_over_us;
-	return UINT64_MAX;
+		at = jsl_min(at, j->leader.hand_over_us);
+	return at;
 }
 
 bool jsl_journal__check(const struct jsl_journal *j)

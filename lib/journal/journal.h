@@ -120,7 +120,9 @@ struct jsl_journal_message {
 	enum jsl_journal_kind kind;
 	uint64_t from, to;
 	struct jsl_election_leader leader; /* the epoch of the message, and its leader */
-	struct jsl_journal_position prev;  /* ENTRIES, FETCH: before the first entry */
+	/* ENTRIES, FETCH: before the first entry. STATE: before the first entry that the
+	 * sender can send without a snapshot; zero if it runs 0.5 or older. */
+	struct jsl_journal_position prev;
 	const struct jsl_journal_entry *entries; /* ENTRIES, APPEND */
 	size_t n_entries;
 	/* ENTRIES: the end of the sender's log. ACK: the last entry acknowledged. */
@@ -262,7 +264,8 @@ int jsl_journal_restore_entry(struct jsl_journal *j, const struct jsl_journal_en
  * Process one event. *@ret_up must be carried out after an error, too.
  *
  * Returns 0, -ENOMEM, or:
- *  - MESSAGE: -EINVAL or -EAGAIN. After any error the link must be closed.
+ *  - MESSAGE: -EINVAL; -EAGAIN; -EFBIG: a snapshot exceeds limits.state. After any error
+ *    the link must be closed.
  *  - APPEND: -ENOBUFS: too much waits already (L17); -EMSGSIZE; -EPERM: no voter.
  *  - WRITE: -EAGAIN: this node cannot append now; JSL_E_TOO_OLD (L39).
  *  - RECONFIG: -EAGAIN: this node cannot append, or the last change is not over (L21).
@@ -303,6 +306,15 @@ uint64_t jsl_journal_behind(const struct jsl_journal *j, uint64_t id);
  * has stored the list of voters with the number @list.
  */
 bool jsl_journal_voter_counts(const struct jsl_journal *j, uint64_t id, uint64_t list);
+
+/** L42: true while this voter needs a snapshot, so that it should not be elected. */
+bool jsl_journal_lags(const struct jsl_journal *j);
+
+/** L42: true if this leader has given up its takeover. The program must end its lead. */
+bool jsl_journal_must_resign(const struct jsl_journal *j);
+
+/** L43: before this time the program must not open a link to a leader. */
+uint64_t jsl_journal_retry_us(const struct jsl_journal *j);
 
 /** L13: the number of recovering voters while this leader cannot open; otherwise 0. */
 size_t jsl_journal_recovering(const struct jsl_journal *j);

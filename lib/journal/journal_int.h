@@ -72,6 +72,7 @@ struct jsl_journal {
 	struct jsl_journal__storage storage;
 	struct jsl_journal__snapshots snapshots;
 	struct jsl_journal__transfer incoming; /* the snapshot that is being received */
+	struct jsl_journal__lag lag;
 	struct jsl_journal__recovery recovery;
 	struct jsl_journal__appends appends;
 

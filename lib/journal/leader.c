@@ -21,6 +21,7 @@ void jsl_journal__leader_begin(struct jsl_journal *j, uint64_t epoch)
 		return;
 	j->leader = (struct jsl_journal__leader){.phase = JSL_JOURNAL__COLLECT,
 						 .epoch = epoch,
+						 .is_last_resort = j->lag.needs_snapshot,
 						 .hand_over_us = j->leader.hand_over_us};
 	j->agreed_index = j->commit_index; /* a fetch may replace the later entries */
 	for (size_t i = 0; i < j->n_peers; i++) {
@@ -311,9 +312,8 @@ int jsl_journal__leader_receive(struct jsl_journal *j, struct jsl_journal__peer 
 	case JSL_JOURNAL_STATE: jsl_journal__state_receive(j, from, m); return 0;
 	case JSL_JOURNAL_ACK: receive_ack(j, from, m); return 0;
 	case JSL_JOURNAL_APPEND: return receive_append(j, m);
-	case JSL_JOURNAL_ENTRIES: return fetched ? jsl_journal__entries_receive(j, m) : 0;
-	case JSL_JOURNAL_SNAPSHOT:
-		return fetched ? jsl_journal__transfer_receive(j, m) : 0;
+	case JSL_JOURNAL_ENTRIES:
+	case JSL_JOURNAL_SNAPSHOT: return fetched ? jsl_journal__fetch_receive(j, m) : 0;
 	default: return -EINVAL;
 	}
 }

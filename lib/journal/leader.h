@@ -7,7 +7,7 @@
  *
  *	COLLECT --enough states--> OPENING --OPEN is committed--> OPENED
  *	   ^  `-> FETCH --has the log--^
- *	   `--------' the source is gone
+ *	   `--------' the source is gone, or the leader gives up (L42)
  *
  * L4: The leader appends only while the journal is open and its lease lasts.
  *
@@ -39,6 +39,8 @@ struct jsl_journal__leader {
 	uint64_t reconfig_index; /* of the last VOTERS entry of this epoch; 0: none */
 	bool is_wanted;	       /* a change or a write was requested: a first use (L14) */
 	bool has_written;      /* it has appended a WRITE */
+	bool is_last_resort;   /* L42: it was elected although it lags */
+	bool must_resign;      /* L42: it has given up the takeover */
 	uint64_t hand_over_us; /* L11: the earliest time of the next hand-over */
 };
 
@@ -46,8 +48,8 @@ struct jsl_journal__leader {
 void jsl_journal__leader_begin(struct jsl_journal *j, uint64_t epoch);
 void jsl_journal__leader_resign(struct jsl_journal *j);
 
-/* Takes a message that names this node as its leader. Returns 0, -ENOMEM, -EINVAL, or
- * -EAGAIN for an APPEND that this node cannot take now. */
+/* Takes a message that names this node as its leader. Returns 0, -ENOMEM, -EINVAL,
+ * -EFBIG, or -EAGAIN for an APPEND that this node cannot take now. */
 int jsl_journal__leader_receive(struct jsl_journal *j, struct jsl_journal__peer *from,
 				const struct jsl_journal_message *m);
 

@@ -23,6 +23,7 @@ struct jsl_journal__peer {
 	struct jsl_journal_flags flags; /* history: of its log, also if it is not bound */
 	bool has_appends, knows_ids;
 	uint64_t format, list_number;
+	uint64_t base_index; /* it has the entries up to here only in its state */
 	struct jsl_journal_position epoch_ends[JSL_JOURNAL_EPOCHS_MAX];
 	size_t n_epoch_ends;
 };

@@ -90,6 +90,7 @@ int jsl_journal__entries_receive(struct jsl_journal *j,
 		return 0;
 	}
 	j->agreed_index = jsl_max(j->agreed_index, index);
+	j->lag = (struct jsl_journal__lag){0};
 	jsl_journal__recovery_update(j, m);
 	jsl_journal__commit(j, m->commit_index);
 	if (j->commit_index >= m->commit_index &&

@@ -93,6 +93,21 @@ bool jsl_journal_may_read(const struct jsl_journal *j, uint64_t now_us,
 	       (now_us < lease_end_us || !JSL_RULE(L18_LEASE));
 }
 
+bool jsl_journal_lags(const struct jsl_journal *j)
+{
+	return j->lag.needs_snapshot;
+}
+
+bool jsl_journal_must_resign(const struct jsl_journal *j)
+{
+	return jsl_journal__leads(j) && j->leader.must_resign;
+}
+
+uint64_t jsl_journal_retry_us(const struct jsl_journal *j)
+{
+	return j->lag.retry_us;
+}
+
 size_t jsl_journal_recovering(const struct jsl_journal *j)
 {
 	if (j->leader.phase != JSL_JOURNAL__COLLECT || jsl_journal__awaits_first_use(j))

@@ -4,10 +4,14 @@
  * states and changes nothing. The second half acts on the result.
  */
 
+#include <errno.h>
 #include <string.h>
 
 #include "base/rule.h"
 #include "journal/journal_int.h"
+
+/* L42: a fetch has stalled if nothing arrives for so long. */
+#define STALL_US UINT64_C(10000000)
 
 /* The flags of voter @i, as its STATE has them or would have them. */
 static struct jsl_journal_flags flags_of(const struct jsl_journal *j, size_t i)
@@ -235,7 +239,28 @@ static void announce_unused(struct jsl_journal *j)
 	}
 }
 
+/* ---- L42: a leader that needs a snapshot ---- */
+
+/* True if the other voters are a majority even without the recovering ones. */
+static bool others_can_commit(const struct jsl_journal *j)
+{
+	size_t unfit = count_states(j).recovering + jsl_journal__counts(j);
+
+	return j->n_voters - unfit > j->n_voters / 2;
+}
+
+static bool may_fetch_snapshot(const struct jsl_journal *j)
+{
+	return j->leader.is_last_resort || !others_can_commit(j) || !JSL_RULE(L42);
+}
+
 /* ---- the phases ---- */
+
+static void give_up(struct jsl_journal *j)
+{
+	j->lag.needs_snapshot = j->leader.must_resign = true;
+	j->leader.phase = JSL_JOURNAL__COLLECT;
+}
 
 /* The last index up to which the log of @p equals this one. */
 static uint64_t common_index(const struct jsl_journal *j,
@@ -271,6 +296,7 @@ static void append_open(struct jsl_journal *j)
 		j->starved = true;
 		return;
 	}
+	j->lag = (struct jsl_journal__lag){0};
 	j->leader.phase = JSL_JOURNAL__OPENING;
 	j->leader.open_index = jsl_journal__last_index(&j->log);
 	j->recovery.catch_up_index =
@@ -285,11 +311,17 @@ static void begin_fetch(struct jsl_journal *j, size_t source)
 	const struct jsl_journal__peer *p = &j->peers[source];
 	uint64_t index = common_index(j, p);
 
+	if (j->now_us < j->lag.retry_us ||
+	    (index < p->base_index && !may_fetch_snapshot(j))) {
+		give_up(j);
+		return;
+	}
 	j->leader.phase = JSL_JOURNAL__FETCH;
 	j->takeover = (struct jsl_journal__takeover){.source = source,
 						     .target = last_of(p),
 						     .fetch_index = index,
-						     .acked_index = index};
+						     .acked_index = index,
+						     .stalled_us = j->now_us + STALL_US};
 	jsl_journal__send(j, JSL_JOURNAL_FETCH, p->id)->prev.index = index;
 }
 
@@ -345,14 +377,35 @@ static void fetch(struct jsl_journal *j)
 	} else if (jsl_journal__last_index(&j->log) >= target.index &&
 		   jsl_journal__log_epoch(&j->log, target.index) == target.epoch) {
 		append_open(j);
+	} else if (j->now_us >= j->takeover.stalled_us && JSL_RULE(L42_STALL)) {
+		jsl_journal__transfer_failed(j);
+		give_up(j);
 	} else {
 		acknowledge_fetched(j);
 	}
 }
 
+int jsl_journal__fetch_receive(struct jsl_journal *j, const struct jsl_journal_message *m)
+{
+	bool is_part = m->kind == JSL_JOURNAL_SNAPSHOT;
+	int r;
+
+	/* The source has trimmed its log since its STATE, or that named no base. */
+	if (is_part && m->offset == 0 && !may_fetch_snapshot(j)) {
+		give_up(j);
+		return 0;
+	}
+	j->takeover.stalled_us = j->now_us + STALL_US;
+	r = is_part ? jsl_journal__transfer_receive(j, m)
+		    : jsl_journal__entries_receive(j, m);
+	if ((r == -ENOMEM || (r < 0 && is_part)) && JSL_RULE(L42_FAILED))
+		give_up(j);
+	return r;
+}
+
 void jsl_journal__takeover_advance(struct jsl_journal *j)
 {
-	if (j->leader.phase == JSL_JOURNAL__COLLECT)
+	if (j->leader.phase == JSL_JOURNAL__COLLECT && !j->leader.must_resign)
 		collect(j);
 	else if (j->leader.phase == JSL_JOURNAL__FETCH)
 		fetch(j);
@@ -376,6 +429,7 @@ void jsl_journal__state_receive(struct jsl_journal *j, struct jsl_journal__peer 
 	p->has_appends = m->has_appends;
 	p->knows_ids = m->knows_ids;
 	p->format = m->format;
+	p->base_index = m->prev.index;
 	p->list_number = m->list_number;
 	p->n_epoch_ends = m->n_epoch_ends;
 	memcpy(p->epoch_ends, m->epoch_ends, m->n_epoch_ends * sizeof(*m->epoch_ends));

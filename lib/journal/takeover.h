@@ -22,6 +22,9 @@
  *
  * L30, L33: The journal opens by an accepted loss or from a restored backup only when
  * every voter has reported its state.
+ *
+ * L42: A leader that would have to fetch a snapshot resigns, so that a current voter is
+ * elected. It fetches one only as a last resort, and resigns if that fails or stalls.
  */
 
 #include "journal/peers.h"
@@ -32,11 +35,17 @@ struct jsl_journal__takeover {
 	struct jsl_journal_position target; /* the last entry of that log */
 	uint64_t fetch_index;		    /* the two logs are equal up to here */
 	uint64_t acked_index, acked_offset; /* sent in the last ACK to the source */
+	uint64_t stalled_us; /* L42: when to give up, unless more arrives */
 };
 
 /* Takes the STATE @m. After the takeover this starts to send the log to @p. */
 void jsl_journal__state_receive(struct jsl_journal *j, struct jsl_journal__peer *p,
 				const struct jsl_journal_message *m);
+
+/* Takes the ENTRIES or SNAPSHOT @m of the source. Returns 0, or the error of taking it.
+ */
+int jsl_journal__fetch_receive(struct jsl_journal *j,
+			       const struct jsl_journal_message *m);
 
 /* Goes on with the phase COLLECT or FETCH. */
 void jsl_journal__takeover_advance(struct jsl_journal *j);

@@ -8,6 +8,10 @@
 #include "base/util.h"
 #include "journal/journal_int.h"
 
+/* L43: the wait after a failed transfer doubles between these two. */
+#define WAIT_MIN_US UINT64_C(5000000)
+#define WAIT_MAX_US UINT64_C(40000000)
+
 /* ---- sending ---- */
 
 static bool needs_snapshot(const struct jsl_journal *j, const struct jsl_journal__peer *p)
@@ -90,8 +94,9 @@ static int begin_receiving(struct jsl_journal *j, const struct jsl_journal_messa
 {
 	struct jsl_blob *data;
 
-	if (m->size > j->limits.state || m->snapshot.at.index == 0 ||
-	    !jsl_journal__history_join(j, m->history))
+	if (m->size > j->limits.state)
+		return -EFBIG;
+	if (m->snapshot.at.index == 0 || !jsl_journal__history_join(j, m->history))
 		return -EINVAL;
 	data = jsl_blob_new(NULL, (size_t)m->size);
 	if (data == NULL)
@@ -103,8 +108,7 @@ static int begin_receiving(struct jsl_journal *j, const struct jsl_journal_messa
 	return 0;
 }
 
-int jsl_journal__transfer_receive(struct jsl_journal *j,
-				  const struct jsl_journal_message *m)
+static int take_part(struct jsl_journal *j, const struct jsl_journal_message *m)
 {
 	struct jsl_journal__transfer *t = &j->incoming;
 	size_t len = jsl_blob_len(m->part);
@@ -120,6 +124,27 @@ int jsl_journal__transfer_receive(struct jsl_journal *j,
 		       jsl_blob_data(m->part), len);
 	t->offset += len;
 	return 0;
+}
+
+void jsl_journal__transfer_failed(struct jsl_journal *j)
+{
+	struct jsl_journal__lag *l = &j->lag;
+
+	l->needs_snapshot = true;
+	l->wait_us = jsl_min(jsl_max(2 * l->wait_us, WAIT_MIN_US), WAIT_MAX_US);
+	if (JSL_RULE(L43))
+		l->retry_us = j->now_us + l->wait_us;
+}
+
+int jsl_journal__transfer_receive(struct jsl_journal *j,
+				  const struct jsl_journal_message *m)
+{
+	int r = take_part(j, m);
+
+	j->lag.needs_snapshot = true;
+	if (r < 0)
+		jsl_journal__transfer_failed(j);
+	return r;
 }
 
 /* ---- L16: installing ---- */

@@ -9,6 +9,10 @@
  * L16: If the receiver's log has the last entry of the snapshot, the log stays: it may
  * have later entries that the voter has acknowledged. Otherwise the snapshot replaces the
  * state and the log. The voter then sends neither STATE nor ACK until it is durable.
+ *
+ * L42, L43: A voter lags from the moment it learns that it needs a snapshot, until it
+ * takes entries again. After a failed transfer it waits before the next one, because the
+ * sender copies its whole state for each attempt.
  */
 
 #include "journal/journal.h"
@@ -21,6 +25,13 @@ struct jsl_journal__transfer {
 	uint64_t offset;		      /* the bytes sent or received so far */
 };
 
+/* All zero unless this voter lags. */
+struct jsl_journal__lag {
+	bool needs_snapshot;
+	uint64_t wait_us;  /* the length of the last wait after a failure */
+	uint64_t retry_us; /* the end of that wait */
+};
+
 /* True if a peer waits for a snapshot to be taken. */
 bool jsl_journal__transfer_is_needed(const struct jsl_journal *j);
 
@@ -31,9 +42,12 @@ void jsl_journal__transfer_begin(struct jsl_journal *j,
 /* Sends @p the next part, once it has received the part before. */
 void jsl_journal__transfer_send(struct jsl_journal *j, struct jsl_journal__peer *p);
 
-/* Takes the part in the SNAPSHOT @m. Returns 0, -ENOMEM or -EINVAL. */
+/* Takes the part in the SNAPSHOT @m. Returns 0, -ENOMEM, -EFBIG or -EINVAL. */
 int jsl_journal__transfer_receive(struct jsl_journal *j,
 				  const struct jsl_journal_message *m);
+
+/* L43: this voter could not get what it lacks, and begins to wait. */
+void jsl_journal__transfer_failed(struct jsl_journal *j);
 
 /* Installs the incoming snapshot once it is complete and the disk is idle. */
 void jsl_journal__transfer_install(struct jsl_journal *j);

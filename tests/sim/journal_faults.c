@@ -47,7 +47,7 @@ void jw_fault(struct jw *w)
 
 	if (w->calm || w->weather.faults_us == 0)
 		return;
-	switch (jw_between(w, 0, 12)) {
+	switch (jw_between(w, 0, 13)) {
 	case 0:
 	case 1:
 	case 2:
@@ -66,6 +66,7 @@ void jw_fault(struct jw *w)
 	case 9: hurt_disk(w, a); break;
 	case 10: crash_all(w); break;
 	case 11: jw_fail_disk(w, a); break;
+	case 12: w->nodes[a].is_small = !w->nodes[a].is_small; break;
 	default: (void)jw_elect(w, a); break;
 	}
 	jw_schedule(w, (struct jw_event){.type = JW_FAULT,
@@ -83,6 +84,7 @@ void jw_draw(struct jw *w)
 	x->faults_us = (uint32_t)jw_between(w, 20, 400) * 1000;
 	w->clocks = jw_chance(w, 2, 3);
 	w->changes = jw_chance(w, 1, 2);
+	w->no_bases = jw_chance(w, 1, 4);
 	for (size_t i = 0, n = jw_between(w, 1, w->n_nodes); w->changes && i < w->n_nodes;
 	     i++)
 		w->nodes[i].disk.voters.n = n;
@@ -104,8 +106,9 @@ void jw_heal(struct jw *w)
 	for (size_t a = 0; a < w->n_nodes; a++) {
 		for (size_t b = 0; b < w->n_nodes; b++)
 			w->cut[a][b] = false;
-		if (w->nodes[a].disk_failed)
+		if (w->nodes[a].disk_failed || w->nodes[a].was_small)
 			jw_crash(w, a);
+		w->nodes[a].is_small = false;
 		w->nodes[a].stall_until = 0;
 		jw_start(w, a);
 	}

@@ -119,6 +119,9 @@ void jw_sent(struct jw *w, size_t node, const struct jsl_journal_message *m)
 	    !is_on_disk(&n->disk, jsl_journal_position(n->j, m->last_index)))
 		jw_fail(w, "L7: an acknowledged entry is not durable", node,
 			m->last_index);
+	if (m->kind == JSL_JOURNAL_FETCH && n->refused_us != 0 &&
+	    w->now < n->refused_us + 5000 * JW_MS)
+		jw_fail(w, "L43: a fetch follows a failed transfer too soon", node, 0);
 	if (m->kind == JSL_JOURNAL_LOST && w->n_lost == 0)
 		jw_fail(w, "L16: a voter that has lost nothing is called recovering",
 			node, 0);

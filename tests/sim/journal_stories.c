@@ -344,6 +344,79 @@ static bool an_old_entry_at_a_majority_is_not_committed(struct jw *w)
 	return jw_elect(w, 1) && wait_ms(w, 300) && append(w, 1);
 }
 
+/* ---- L42, L43: node 2 needs a snapshot, and nodes 0 and 1 are current ---- */
+
+/* Node 2 returns, and is elected before it has heard of its lag. */
+static bool elect_a_voter_that_lags(struct jw *w)
+{
+	if (!begin(w, 0) || !append(w, 0))
+		return false;
+	jw_crash(w, 2);
+	for (int i = 0; i < 200; i++) {
+		jw_append(w, 0, (size_t)w->limits.window * 2);
+		if (!wait_ms(w, 20))
+			return false;
+	}
+	jw_start(w, 2);
+	return demand(w, jw_elect(w, 2), "elected");
+}
+
+static bool node_1_serves(struct jw *w, uint64_t n_resigned)
+{
+	return wait_ms(w, 400) && append(w, 0) &&
+	       demand(w, w->nodes[1].led != 0 && w->n_resigned == n_resigned,
+		      "L42: the highest current voter leads");
+}
+
+static bool a_leader_that_needs_a_snapshot_resigns(struct jw *w)
+{
+	return elect_a_voter_that_lags(w) && node_1_serves(w, 1) &&
+	       demand(w, w->n_fetches == 0, "L42: no state is saved for its fetch") &&
+	       append(w, 2) &&
+	       demand(w, !jsl_journal_lags(w->nodes[2].j), "it is current");
+}
+
+static bool it_resigns_among_older_voters(struct jw *w)
+{
+	w->no_bases = true;
+	return elect_a_voter_that_lags(w) && node_1_serves(w, 1);
+}
+
+/* Node 2 is elected twice more: while it waits, and as a last resort after the wait. */
+static bool a_failed_fetch_ends_the_lead_and_waits(struct jw *w)
+{
+	w->nodes[2].is_small = true;
+	if (!elect_a_voter_that_lags(w) || !node_1_serves(w, 1) || !jw_elect(w, 2) ||
+	    !node_1_serves(w, 2))
+		return false;
+	cut(w, 2, true);
+	if (!wait_ms(w, 5000))
+		return false;
+	cut(w, 2, false);
+	return jw_elect(w, 2) && node_1_serves(w, 3) &&
+	       demand(w, w->n_fetches == 1, "L42: it fetches as a last resort");
+}
+
+/* The world sets no timers that are so far away. */
+static bool run_to_deadline(struct jw *w, size_t node)
+{
+	uint64_t at = jsl_journal_deadline(w->nodes[node].j);
+
+	return demand(w, at <= w->now + 10000 * JW_MS, "L42: a fetch has a deadline") &&
+	       jw_run(w, at) &&
+	       jw_step(w, node,
+		       (struct jsl_journal_event){.type = JSL_JOURNAL_EV_TIMER}) == 0;
+}
+
+static bool a_stalled_fetch_ends_the_lead(struct jw *w)
+{
+	if (!elect_a_voter_that_lags(w))
+		return false;
+	w->nodes[0].cannot_save = w->nodes[1].cannot_save = true;
+	return node_1_serves(w, 1) && jw_elect(w, 2) && wait_ms(w, 300) &&
+	       run_to_deadline(w, 2) && node_1_serves(w, 2);
+}
+
 static const struct {
 	const char *name;
 	bool (*tell)(struct jw *w);
@@ -365,6 +438,10 @@ static const struct {
 	STORY(a_small_state_has_a_short_log),
 	STORY(a_late_copy_shortens_no_log),
 	STORY(an_old_entry_at_a_majority_is_not_committed),
+	STORY(a_leader_that_needs_a_snapshot_resigns),
+	STORY(it_resigns_among_older_voters),
+	STORY(a_failed_fetch_ends_the_lead_and_waits),
+	STORY(a_stalled_fetch_ends_the_lead),
 };
 
 static bool tell(size_t i, bool trace)

@@ -92,6 +92,18 @@ bool jw_elect(struct jw *w, size_t node)
 	return true;
 }
 
+void jw_give_up(struct jw *w, size_t node)
+{
+	w->n_resigned++;
+	jw_release(w, node);
+	for (size_t i = 0; i < w->n_nodes; i++)
+		jw_unlink(w, node, i);
+	for (size_t i = w->n_nodes; i-- > 0;)
+		if (w->nodes[i].j != NULL && !jsl_journal_lags(w->nodes[i].j) &&
+		    jw_elect(w, i))
+			return;
+}
+
 void jw_promise(struct jw *w, size_t node, struct jsl_election_leader leader,
 		uint64_t list)
 {
@@ -194,7 +206,7 @@ static void follow(struct jw *w, size_t node)
 				(struct jsl_journal_event){.type = JSL_JOURNAL_EV_WATCH,
 							   .leader = leader});
 		}
-		if (w->links[node][i] == 0 &&
+		if (w->links[node][i] == 0 && w->now >= jsl_journal_retry_us(n->j) &&
 		    (is_voter(w, node) ? n->disk.promise.id == leader.id
 				       : n->watched == leader.epoch))
 			jw_link(w, node, i);

@@ -2,6 +2,7 @@
 /* A simulated cluster of journals; see journal_world.h. */
 
 #include <assert.h>
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -130,6 +131,8 @@ static void send(struct jw *w, size_t from, const struct jsl_journal_message *m)
 		at = w->arrives[from][to]; /* in order */
 	ev.at = w->arrives[from][to] = at;
 	ev.message = copy_message(m);
+	if (w->no_bases && m->kind == JSL_JOURNAL_STATE)
+		ev.message->prev = (struct jsl_journal_position){0};
 	jw_schedule(w, ev);
 }
 
@@ -302,10 +305,13 @@ void jw_start(struct jw *w, size_t node)
 	if (n->j != NULL)
 		return;
 	n->boot++;
+	n->was_small = n->is_small;
+	if (n->is_small)
+		opts.limits.state = 1;
 	r = jsl_journal_new(&n->j, &opts);
 	n->state = (struct jw_state){0};
 	n->number = n->answered = 0;
-	n->stall_until = 0;
+	n->stall_until = n->refused_us = 0;
 	n->disk_failed = false;
 	if (d->snapshot.data != NULL) {
 		r = jsl_journal_restore_snapshot(n->j, &d->snapshot);
@@ -337,7 +343,7 @@ static void save(struct jw *w, size_t node, uint64_t index)
 				       .number = index};
 
 	memcpy(bytes, &n->state, sizeof(n->state));
-	ev.data = jsl_blob_new(bytes, len);
+	ev.data = n->cannot_save ? NULL : jsl_blob_new(bytes, len);
 	jw_step(w, node, ev);
 	jsl_blob_unref(ev.data);
 }
@@ -385,15 +391,20 @@ static void arm(struct jw *w, size_t node)
 						 .at = at > w->now ? at : w->now});
 }
 
-/* L11 */
-static void hand_over(struct jw *w, size_t node, size_t target)
+void jw_release(struct jw *w, size_t node)
 {
-	w->n_hand_overs++;
 	w->nodes[node].led = 0;
 	if (w->free_at == w->nodes[node].lease_end) /* no other lease is newer */
 		w->free_at = w->now;
 	w->nodes[node].lease_end = w->now; /* R9 */
 	jw_step(w, node, (struct jsl_journal_event){.type = JSL_JOURNAL_EV_RESIGN});
+}
+
+/* L11 */
+static void hand_over(struct jw *w, size_t node, size_t target)
+{
+	w->n_hand_overs++;
+	jw_release(w, node);
 	(void)jw_elect(w, target);
 }
 
@@ -423,6 +434,8 @@ int jw_step(struct jw *w, size_t node, struct jsl_journal_event ev)
 		jw_answered(w, node, jsl_journal_appended(n->j));
 	if (r < 0 && ev.type == JSL_JOURNAL_EV_MESSAGE)
 		jw_unlink(w, node, (size_t)ev.message->from - 1);
+	if (r == -EFBIG)
+		n->refused_us = w->now;
 	arm(w, node);
 	if (up.take_snapshot != 0)
 		save(w, node, up.take_snapshot);
@@ -430,6 +443,8 @@ int jw_step(struct jw *w, size_t node, struct jsl_journal_event ev)
 		hand_over(w, node, (size_t)up.transfer_target - 1);
 	if (up.voters != NULL)
 		jw_adopt(w, node, up.voters);
+	if (jsl_journal_must_resign(n->j))
+		jw_give_up(w, node);
 	return r;
 }
 

@@ -62,6 +62,10 @@ struct jw_node {
 	uint64_t watched;   /* the newest one that it has heard of without a vote */
 	uint64_t stall_until;
 	bool disk_failed; /* until the next start */
+	bool is_small;	  /* its next process refuses every snapshot of another voter */
+	bool was_small;	  /* at the start of this process */
+	uint64_t refused_us; /* when this process last refused one; 0: never */
+	bool cannot_save;    /* it has no memory for a snapshot of its own */
 	struct jsl_journal_flags to_record;
 };
 
@@ -115,14 +119,15 @@ struct jw {
 	uint64_t epoch;	  /* the highest one */
 	uint64_t free_at; /* when the last lease is over */
 	bool trace, calm;
-	bool clocks;  /* leases do not overlap: J4 is checked */
-	bool changes; /* the voters change */
+	bool clocks;   /* leases do not overlap: J4 is checked */
+	bool changes;  /* the voters change */
+	bool no_bases; /* a STATE does not name the base of its log, as in 0.5 */
 
 	struct jw_event *heap;
 	size_t n_heap, cap_heap;
 	uint64_t n_events, next_number, hash;
 	uint64_t n_committed, n_snapshots, n_lost, n_elections, n_fetches, n_reads,
-		n_hand_overs, n_changes;
+		n_hand_overs, n_changes, n_resigned;
 
 	/* what the invariants remember: the history that all have to follow */
 	struct jw_state *history; /* after each index */
@@ -153,6 +158,8 @@ int jw_step(struct jw *w, size_t node, struct jsl_journal_event ev);
 void jw_append(struct jw *w, size_t node, size_t len);
 /* Writes of @node fail from now on. */
 void jw_fail_disk(struct jw *w, size_t node);
+/* @node stops leading, and frees its lease (R9). */
+void jw_release(struct jw *w, size_t node);
 void jw_unlink(struct jw *w, size_t a, size_t b);
 /* The disk of a stopped node forgets the entries after @last, or all of it. */
 void jw_disk_cut(struct jw_disk *d, uint64_t last);
@@ -166,6 +173,8 @@ void jw_link(struct jw *w, size_t a, size_t b);
 bool jw_elect(struct jw *w, size_t node);
 void jw_promise(struct jw *w, size_t node, struct jsl_election_leader leader,
 		uint64_t list);
+/* L42: @node ends its lead, and the highest voter that does not lag is elected. */
+void jw_give_up(struct jw *w, size_t node);
 void jw_lead(struct jw *w, struct jw_event ev);
 /* Renews leases, follows leaders, and changes the voters. */
 void jw_tick(struct jw *w, size_t node);

@@ -115,6 +115,7 @@ static void take_snapshot(int machine, uint64_t index)
 				 .data = malloc(jsl_blob_len(data))};
 
 	assert(ev.data != NULL);
+	op.counts.saves++;
 	memcpy(ev.data, jsl_blob_data(data), jsl_blob_len(data));
 	jsl_blob_unref(data);
 	world_push(op.w, ev);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Each story is one way in which an operator could lose accepted data. */
+/* Each story is one way in which an operator could lose accepted data, or service. */
 
 #include "base/util.h"
 #include "cluster/setters.h"
@@ -502,6 +502,107 @@ static void single_voter_notices_its_cut_journal(void)
 	remedy_all();
 }
 
+/* ---- L42, L43: a voter that cannot catch up ---- */
+
+/* The highest of @voters misses so much that it needs a snapshot, and voter 1 leads. */
+static int leave_behind(uint32_t voters)
+{
+	int last = count(voters) - 1;
+
+	op.limits.kept = 500;
+	found(voters);
+	if (act_change(JSL_NODE_LEAD, 0) != JSL_NODE_CHANGE_DONE)
+		fail("voter 1 does not lead");
+	act_stop(BIT(last));
+	run_load(SECONDS(5));
+	return last;
+}
+
+/* From its next start on, the voter refuses every snapshot. */
+static void start_small(int machine)
+{
+	uint64_t state = op.limits.state;
+
+	op.limits.state = 1;
+	act_start(BIT(machine));
+	op.limits.state = state;
+}
+
+static uint64_t epoch_now(void)
+{
+	return jsl_cluster_leader(cluster_of(GATEWAY), op.w->now).epoch;
+}
+
+static void expect_leader(int machine)
+{
+	expect_service(SECONDS(2));
+	if (world_leader(op.w) != machine)
+		fail("L42: voter %d leads instead of voter %d", world_leader(op.w) + 1,
+		     machine + 1);
+}
+
+static void stuck_voter_causes_few_snapshots(void)
+{
+	uint64_t epoch;
+
+	start_small(leave_behind(THREE));
+	epoch = epoch_now();
+	op.counts.saves = 0;
+	act_wait(SECONDS(120));
+	if (epoch_now() != epoch || op.counts.saves > 6)
+		fail("L43: the stuck voter causes elections, or %" PRIu64 " snapshots",
+		     op.counts.saves);
+}
+
+static void stuck_voter_is_not_elected(void)
+{
+	uint64_t epoch;
+
+	start_small(leave_behind(ALL_VOTERS));
+	act_wait(SECONDS(3));
+	epoch = epoch_now();
+	act_stop(BIT(0));
+	expect_leader(3);
+	act_wait(SECONDS(1));
+	if (epoch_now() != epoch + 1)
+		fail("L42: the death of the leader causes several elections");
+}
+
+static void stuck_voter_returns_a_transfer(void)
+{
+	start_small(leave_behind(THREE));
+	act_wait(SECONDS(3));
+	(void)act_change(JSL_NODE_LEAD, 2);
+	act_wait(SECONDS(1));
+	expect_leader(1);
+}
+
+static void leader_is_removed_beside_a_stuck_voter(void)
+{
+	uint64_t epoch;
+
+	start_small(leave_behind(ALL_VOTERS));
+	act_wait(SECONDS(3));
+	epoch = epoch_now();
+	act_ask(JSL_NODE_REMOVE_VOTER, 0);
+	act_wait(SECONDS(3));
+	expect_leader(3);
+	if (op.voters != (ALL_VOTERS & ~BIT(0)) || epoch_now() != epoch + 1)
+		fail("L42: the leader hands over to the stuck voter");
+}
+
+/* The voters 2 and 3 reach only voter 5, so no other voter can be elected. */
+static void lagging_voter_is_the_last_resort(void)
+{
+	int last = leave_behind(ALL_VOTERS);
+
+	act_stop(BIT(0) | BIT(3));
+	conn_cut(op.w, 1, 2, true);
+	conn_cut(op.w, 2, 1, true);
+	act_start(BIT(last));
+	expect_service(SECONDS(10));
+}
+
 /* ---- slow machines ---- */
 
 static void slow_syncs_let_a_leader_last(void)
@@ -563,6 +664,11 @@ static const struct {
 	STORY(new_format_needs_all_voters),
 	STORY(cut_journal_does_not_count),
 	STORY(single_voter_notices_its_cut_journal),
+	STORY(stuck_voter_causes_few_snapshots),
+	STORY(stuck_voter_is_not_elected),
+	STORY(stuck_voter_returns_a_transfer),
+	STORY(leader_is_removed_beside_a_stuck_voter),
+	STORY(lagging_voter_is_the_last_resort),
 	STORY(slow_syncs_let_a_leader_last),
 	STORY(lease_grows_within_a_leadership),
 };

@@ -158,7 +158,7 @@ struct operation {
 	enum jsl_node_change_end answer;
 	struct operator_counts {
 		uint64_t answered, given_up, stops, damages, accepted, restores, changes;
-		uint64_t reads, writes, unknown, failed, repeated, loads;
+		uint64_t reads, writes, unknown, failed, repeated, loads, saves;
 	} counts;
 };
 

@@ -28,7 +28,7 @@
 struct totals {
 	uint64_t events, committed, snapshots, lost, elections, fetches, reads,
 		hand_overs, hash;
-	uint64_t changes, bytes_max;
+	uint64_t changes, resigned, bytes_max;
 };
 
 static void sum_up(struct totals *t, const struct jw *w)
@@ -42,6 +42,7 @@ static void sum_up(struct totals *t, const struct jw *w)
 	t->reads += w->n_reads;
 	t->hand_overs += w->n_hand_overs;
 	t->changes += w->n_changes;
+	t->resigned += w->n_resigned;
 	t->hash = t->hash * 31 + w->hash;
 	if (w->bytes_max > t->bytes_max)
 		t->bytes_max = w->bytes_max;
@@ -103,10 +104,11 @@ static bool run_seeds(uint64_t n)
 	       took, t.events, (double)t.events / took);
 	printf("%" PRIu64 " entries, %" PRIu64 " elections, %" PRIu64 " fetches, %" PRIu64
 	       " snapshots loaded, %" PRIu64 " disks lost, %" PRIu64
-	       " hand-overs, %" PRIu64 " changes of the voters, %" PRIu64
-	       " reads; at most %" PRIu64 " bytes in memory\n",
+	       " hand-overs, %" PRIu64 " resignations, %" PRIu64
+	       " changes of the voters, %" PRIu64 " reads; at most %" PRIu64
+	       " bytes in memory\n",
 	       t.committed, t.elections, t.fetches, t.snapshots, t.lost, t.hand_overs,
-	       t.changes, t.reads, t.bytes_max);
+	       t.resigned, t.changes, t.reads, t.bytes_max);
 	printf("hash %016" PRIx64 "\n", t.hash);
 	return true;
 }
