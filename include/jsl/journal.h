@@ -21,7 +21,7 @@
  *
  * The option journal of each voter points to it. Applying must give the same state
  * everywhere: it uses only the state and the entry, no clock, no file and no random
- * number. The state has to fit into memory.
+ * number. The state has to fit into memory, and into state_max_mb.
  *
  * An entry needs a majority of the voters. Nothing is written before the first one. A
  * node without a vote may have a journal, too: then it can become a voter (jsl/voters.h).
@@ -78,7 +78,8 @@ struct jsl_node_journal {
 	 * For a state that is too large to be written at once; may be NULL. Then save()
 	 * only returns a blob of the final size. This is called in each pass of the loop
 	 * to write a part of it, and returns true after the last one. Entries are applied
-	 * meanwhile, and must not show in the blob. Another save() ends the calls for it.
+	 * meanwhile, and must not show in the blob. Another save() or a load() ends the
+	 * calls for that blob.
 	 */
 	bool (*fill)(void *arg, struct jsl_blob *state);
 	/**
@@ -104,6 +105,14 @@ struct jsl_node_journal {
 	 * called jsl_service_approve_change(). Without on_service it has no effect.
 	 */
 	uint64_t approves_changes;
+	/**
+	 * The largest snapshot that this node accepts from another voter, in MiB; 0:
+	 * 1024. A snapshot is the state and up to 16 MiB of results of writes. Set the
+	 * same value on all voters, because a voter that is far behind cannot catch up
+	 * with a larger state. Above 90 % of it, a voter logs a warning and has the
+	 * condition #JSL_NODE_STATE_LARGE. Nodes of 0.5 and older always use 1024.
+	 */
+	uint64_t state_max_mb;
 };
 
 /** Default options. Set write or apply, save and load as well. */
@@ -235,14 +244,15 @@ JSL_API void jsl_node_require_format(struct jsl_node *n, uint64_t format);
  * disk.
  *
  * @param opts        the options of the voter, borrowed for the call. Only cluster, id,
- *                    peers and data_dir are used
+ *                    peers, data_dir and the state_max_mb of journal are used
  * @param state       a state for load(), borrowed for the call
  * @param epoch       the highest epoch of the state's cluster. The first new epoch is
  *                    above it, and at least the time in seconds
  * @param[out] errmsg on an error, one line with the cause and the remedy; may be NULL
  * @param errmsg_size the size of @p errmsg in bytes
  * @return 0, or an error:
- *  - -EINVAL: an option or @p epoch is out of range, or the node is no voter;
+ *  - -EINVAL: an option or @p epoch is out of range, the node is no voter, or @p state is
+ *    larger than state_max_mb;
  *  - -ENOTEMPTY: the directory has a record or a journal, and stays as it is;
  *  - #JSL_E_BUSY: a process runs with this id and data_dir;
  *  - -ENOMEM, and errors of data_dir

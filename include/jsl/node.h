@@ -372,7 +372,8 @@ JSL_API void jsl_node_forget(struct jsl_node *n, uint64_t id);
 
 /**
  * Hands leadership over to another voter. This node stops to lead at once and asks the
- * other voters to elect that one (R9). If it fails meanwhile, they elect another.
+ * other voters to elect that one (R9). If it fails meanwhile, they elect another. They
+ * may also do so if it needs a snapshot of the journal first (L42).
  *
  * @param n  the node
  * @param id the id of the voter
@@ -536,7 +537,9 @@ enum jsl_node_condition {
 	/** The disk for its jobs is full or fails: see jsl_node_set_worker_disk(). */
 	JSL_NODE_WORKER_DISK = 1 << 9,
 	/** The node will leave soon: see jsl_node_set_draining(). */
-	JSL_NODE_DRAINING = 1 << 10
+	JSL_NODE_DRAINING = 1 << 10,
+	/** Its last snapshot had more than 90 % of the journal's state_max_mb. */
+	JSL_NODE_STATE_LARGE = 1 << 11
 };
 
 /**

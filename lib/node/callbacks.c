@@ -3,16 +3,25 @@
  * Calls the owner back for everything that waits in the queue of notices.c. This
  * happens in the event loop, after the step and in order. So a callback may call any
  * function of the node, jsl_node_free() included.
+ *
+ * The callbacks run in slices of JSL_NODE_SLICE_US. Between two slices the loop serves
+ * its sockets and timers, so a burst of short callbacks costs no lease.
  */
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include <event2/event.h>
 
+#include "base/clock.h"
 #include "base/list.h"
 #include "legacy/legacy.h"
 #include "node/node_int.h"
+
+/* While notices of more bytes wait, a slice does not end. The node then reads no more
+ * input, so a program that is slower than the cluster needs only bounded memory (J5). */
+#define BACKLOG_MAX (32u << 20)
 
 static void notify_end(const struct jsl_node_job_opts *opts,
 		       const struct jsl_queue_message *m)
@@ -126,34 +135,68 @@ static void notify_owner(struct jsl_node *n, const struct jsl_node_notice *it)
 
 static void notify_fatal(struct jsl_node *n)
 {
+	char text[sizeof(n->fatal)]; /* the callback may free the node, and then use it */
+
 	if (n->fatal_err == 0 || n->fatal_told)
 		return;
 	n->fatal_told = true;
+	memcpy(text, n->fatal, sizeof(text));
 	if (n->callbacks.fatal != NULL)
-		n->callbacks.fatal(n->callbacks.arg, n->fatal_err, n->fatal);
+		n->callbacks.fatal(n->callbacks.arg, n->fatal_err, text);
 }
 
-/* Makes the callbacks that wait now. Those that they add wait for the next pass. */
+/* Returns true if the slice is over, and the next one is scheduled. */
+static bool end_slice(struct jsl_node *n)
+{
+	if (n->slice_us < JSL_NODE_SLICE_US || n->notice_bytes > BACKLOG_MAX ||
+	    event_add(n->notify_event, &(struct timeval){0}) < 0)
+		return false;
+	n->slice_us = 0;
+	return true;
+}
+
+/* Returns true at the end of the batch, and false if the slice or the node has ended. */
+static bool notify_batch(struct jsl_node *n, const bool *freed)
+{
+	uint64_t now_us = jsl_now_us();
+	struct jsl_node_notice it;
+
+	while (jsl_node__notice_pop(n, &it)) {
+		uint64_t begin_us = now_us;
+
+		notify_owner(n, &it);
+		jsl_node__notice_free(&it);
+		if (*freed)
+			return false;
+		now_us = jsl_now_us();
+		n->slice_us += now_us - begin_us;
+		if (n->notice_bytes > 0 && end_slice(n))
+			return false;
+	}
+	return true;
+}
+
+/* Makes the callbacks that wait now. Those that they add form the next batch, which
+ * continues the slice, because libevent runs it before it looks at its sockets. */
 static void notify_all(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_node *n = arg;
-	struct jsl_node_notice *notices = n->notices;
-	size_t count = n->n_notices;
 	bool freed = false;
 
 	(void)fd;
 	(void)what;
-	n->notices = NULL;
-	n->n_notices = n->notices_size = 0;
-	jsl_node__watch_free(n, &freed);
-	for (size_t i = 0; i < count; i++) {
-		if (!freed)
-			notify_owner(n, &notices[i]);
-		jsl_node__notice_free(&notices[i]);
+	if (n->batch.n == 0) {
+		n->batch = n->notices;
+		n->notices = (struct jsl_node_notices){0};
 	}
-	free(notices);
-	if (!freed)
+	jsl_node__watch_free(n, &freed);
+	if (notify_batch(n, &freed)) {
+		if (n->notices.n > 0)
+			event_active(n->notify_event, EV_TIMEOUT, 0);
+		else
+			n->slice_us = 0;
 		notify_fatal(n);
+	}
 	if (!freed)
 		jsl_node__watch_free(n, NULL);
 }

@@ -8,6 +8,8 @@
  */
 
 #include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
@@ -20,6 +22,7 @@
 #include "protocol/advice.h"
 #include "base/blob.h"
 #include "base/log.h"
+#include "base/util.h"
 #include "cluster/setters.h"
 #include "cluster/recovery.h"
 #include "base/clock.h"
@@ -31,15 +34,15 @@
 /* An append whose callback waits. */
 struct append {
 	struct append *next;
-	uint64_t number;
 	void (*done)(void *arg);
 	void *arg;
 };
 
 struct jsl_node_state {
 	struct jsl_node_journal opts;
-	uint64_t waiting; /* notices of the journal that are still in the queue */
+	uint64_t waiting; /* entries and snapshots that the state does not have yet */
 	uint64_t number;  /* of the last append */
+	uint64_t applied; /* the number of the last append that has its notice */
 	struct append *appends, **appends_end;
 	struct jsl_results results;
 	bool broken; /* the state has missed an entry or a snapshot */
@@ -48,6 +51,7 @@ struct jsl_node_state {
 	struct jsl_blob *snapshot_results; /* they follow it; NULL: none */
 	bool snapshot_failed;		   /* the last attempt had no memory */
 	uint64_t snapshot_index;
+	uint64_t snapshot_bytes; /* of the last one that was saved or loaded */
 	struct event *fill_event;
 };
 
@@ -55,11 +59,16 @@ _Static_assert(JSL_NODE_ENTRY_MAX == JSL_JOURNAL_ENTRY_MAX, "an entry fits");
 
 /* ---- an update of the core ---- */
 
+static bool changes_state(enum jsl_node_notice_type type)
+{
+	return type == JSL_NODE_NOTICE_LOAD || type == JSL_NODE_NOTICE_APPLY;
+}
+
 static void notify(struct jsl_node *n, enum jsl_node_notice_type type,
 		   struct jsl_node_applied what)
 {
 	jsl_blob_ref(what.entry.data);
-	n->state->waiting++;
+	n->state->waiting += changes_state(type);
 	jsl_node__notify(n, (struct jsl_node_notice){.type = type, .journal = what});
 }
 
@@ -79,6 +88,7 @@ static bool is_for_program(const struct jsl_journal_entry *e)
 static void notify_entries(struct jsl_node *n, const struct jsl_journal_update *up)
 {
 	const struct jsl_journal *j = jsl_cluster_journal(n->cluster);
+	uint64_t appended = jsl_min(jsl_journal_appended(j), n->state->number);
 
 	for (uint64_t i = up->apply_from; i != 0 && i <= up->apply_to; i++) {
 		const struct jsl_journal_entry *e = jsl_journal_entry(j, i);
@@ -87,9 +97,8 @@ static void notify_entries(struct jsl_node *n, const struct jsl_journal_update *
 			notify(n, JSL_NODE_NOTICE_APPLY,
 			       (struct jsl_node_applied){.index = i, .entry = *e});
 	}
-	if (up->apply_from != 0 || up->load != NULL)
-		notify(n, JSL_NODE_NOTICE_APPENDED,
-		       (struct jsl_node_applied){.index = jsl_journal_appended(j)});
+	for (; n->state->applied < appended; n->state->applied++)
+		notify(n, JSL_NODE_NOTICE_APPENDED, (struct jsl_node_applied){0});
 }
 
 void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up)
@@ -118,7 +127,75 @@ void jsl_node__journal_read(void *arg, const struct jsl_op *op)
 		n, (struct jsl_node_notice){.type = JSL_NODE_NOTICE_READ, .op = *op});
 }
 
+/* ---- the size of the state ---- */
+
+struct jsl_journal_limits jsl_node__journal_limits(const struct jsl_node_journal *o)
+{
+	struct jsl_journal_limits limits = JSL_JOURNAL_LIMITS_INIT;
+
+	if (o->state_max_mb != 0)
+		limits.state = jsl_min(o->state_max_mb, SIZE_MAX >> 20) << 20;
+	return limits;
+}
+
+static uint64_t state_max(const struct jsl_node *n)
+{
+	return jsl_node__journal_limits(&n->state->opts).state;
+}
+
+uint32_t jsl_node__journal_conditions(const struct jsl_node *n)
+{
+	return n->state != NULL && n->state->snapshot_bytes > state_max(n) / 10 * 9
+		       ? JSL_NODE_STATE_LARGE
+		       : 0;
+}
+
+/* Warns when the snapshots get near the limit, and again when they exceed it. */
+static void note_size(struct jsl_node *n, uint64_t bytes)
+{
+	bool was_large = jsl_node__journal_conditions(n) != 0;
+	bool exceeds = bytes > state_max(n) && n->state->snapshot_bytes <= state_max(n);
+
+	n->state->snapshot_bytes = bytes;
+	if (exceeds || (!was_large && jsl_node__journal_conditions(n) != 0))
+		jsl_log_write(&n->log, JSL_LOG_WARN, "journal",
+			      "the snapshot has %" PRIu64 " bytes, which is %s the limit "
+			      "state_max_mb = %" PRIu64
+			      ". Above that limit, a voter that "
+			      "is far behind cannot catch up. Raise state_max_mb on all "
+			      "voters, or make the state smaller",
+			      bytes, exceeds ? "above" : "near", state_max(n) >> 20);
+}
+
+void jsl_node__snapshot_refused(struct jsl_node *n, const struct jsl_journal_message *m,
+				int err)
+{
+	char why[JSL_NODE_ERRMSG_MAX];
+
+	snprintf(why, sizeof(why), "%s", jsl_strerror(err));
+	if (err == -EFBIG)
+		snprintf(why, sizeof(why),
+			 "it is above the limit state_max_mb = %" PRIu64
+			 ". Restart this node with a higher limit",
+			 state_max(n) >> 20);
+	jsl_log_write(&n->log,
+		      jsl_node__limit_level(n, JSL_NODE_LOG_SNAPSHOT, JSL_LOG_WARN),
+		      "journal",
+		      "cannot take a snapshot of %" PRIu64 " bytes from %" PRIu64
+		      ": %s. It is requested again",
+		      m->size, m->from, why);
+}
+
 /* ---- to the program ---- */
+
+/* Ends the calls of fill() for the snapshot in progress. */
+static void drop_snapshot(struct jsl_node_state *s)
+{
+	(void)event_del(s->fill_event);
+	jsl_blob_unref(s->snapshot);
+	jsl_blob_unref(s->snapshot_results);
+	s->snapshot = s->snapshot_results = NULL;
+}
 
 static void give_up(struct jsl_node *n, int err)
 {
@@ -130,8 +207,11 @@ static void load_state(struct jsl_node *n, const struct jsl_node_applied *it)
 {
 	struct jsl_node_state *s = n->state;
 	struct jsl_blob *state;
-	int r = jsl_results_load(&s->results, it->entry.data, it->has_results, &state);
+	int r;
 
+	drop_snapshot(s);
+	note_size(n, jsl_blob_len(it->entry.data));
+	r = jsl_results_load(&s->results, it->entry.data, it->has_results, &state);
 	if (r < 0) {
 		give_up(n, r);
 		return;
@@ -197,38 +277,34 @@ void jsl_node__read_notice(struct jsl_node *n, const struct jsl_op *op)
 	const struct jsl_node_journal *o = &n->state->opts;
 	const bool *freed = n->freed;
 	struct jsl_op answer = *op;
+	struct jsl_blob *query;
 
 	if (n->state->broken)
 		return;
+	query = jsl_blob_ref(op->data != NULL ? op->data : n->empty);
 	answer.end = JSL_OP_DONE;
-	answer.data = o->read(o->arg, op->data != NULL ? op->data : n->empty);
+	answer.data = o->read(o->arg, query);
+	jsl_blob_unref(query);
 	if (!*freed)
 		send_answer(n, &answer);
 	jsl_blob_unref(answer.data);
 }
 
-/* Fills the snapshot in parts. A timer of 0 s lets the loop serve sockets between
- * them. */
-static void fill(evutil_socket_t fd, short what, void *arg)
+/* Passes the complete snapshot @data (taken) to the core; NULL: there was no memory. */
+static void finish_snapshot(struct jsl_node *n, struct jsl_blob *data)
 {
-	struct jsl_node *n = arg;
 	struct jsl_node_state *s = n->state;
 	struct jsl_journal_event ev = {.type = JSL_JOURNAL_EV_SNAPSHOT_TAKEN,
 				       .number = s->snapshot_index,
-				       .data = s->snapshot};
+				       .data = data};
 	struct jsl_cluster_event step = {.type = JSL_CLUSTER_EV_JOURNAL, .journal = &ev};
 
-	(void)fd;
-	(void)what;
-	while (ev.data != NULL && s->opts.fill != NULL &&
-	       !s->opts.fill(s->opts.arg, ev.data))
-		if (event_add(s->fill_event, &(struct timeval){0}) == 0)
-			return;
 	if (ev.data != NULL && s->snapshot_results != NULL)
 		ev.data = jsl_blob__join(ev.data, s->snapshot_results);
-	jsl_blob_unref(s->snapshot_results);
-	s->snapshot = s->snapshot_results = NULL;
-	if (ev.data == NULL && !s->snapshot_failed)
+	drop_snapshot(s);
+	if (ev.data != NULL)
+		note_size(n, jsl_blob_len(ev.data));
+	else if (!s->snapshot_failed)
 		jsl_log_write(&n->log, JSL_LOG_WARN, "journal",
 			      "no memory to save a snapshot. The journal grows until "
 			      "a retry succeeds");
@@ -237,55 +313,86 @@ static void fill(evutil_socket_t fd, short what, void *arg)
 	jsl_blob_unref(ev.data);
 }
 
+/* Fills the snapshot @data (taken) in parts. A timer of 0 s lets the loop serve sockets
+ * between them. The node does not own @data during a callback, which may free it. */
+static void fill(struct jsl_node *n, struct jsl_blob *data, const bool *freed)
+{
+	bool done = false;
+
+	while (!*freed && !done) {
+		struct jsl_node_state *s = n->state;
+
+		done = data == NULL || s->opts.fill == NULL ||
+		       s->opts.fill(s->opts.arg, data);
+		if (!*freed && !done &&
+		    event_add(s->fill_event, &(struct timeval){0}) == 0) {
+			s->snapshot = data;
+			return;
+		}
+	}
+	if (*freed)
+		jsl_blob_unref(data);
+	else
+		finish_snapshot(n, data);
+}
+
+static void fill_due(evutil_socket_t fd, short what, void *arg)
+{
+	struct jsl_node *n = arg;
+	struct jsl_blob *data = n->state->snapshot;
+	bool freed = false;
+
+	(void)fd;
+	(void)what;
+	n->state->snapshot = NULL;
+	jsl_node__watch_free(n, &freed);
+	fill(n, data, &freed);
+	if (!freed)
+		jsl_node__watch_free(n, NULL);
+}
+
 static void notify_save(struct jsl_node *n, uint64_t index)
 {
 	struct jsl_node_state *s = n->state;
+	const bool *freed = n->freed;
+	struct jsl_blob *data = NULL;
 
-	(void)event_del(s->fill_event);
-	jsl_blob_unref(s->snapshot);
-	jsl_blob_unref(s->snapshot_results);
-	s->snapshot = s->snapshot_results = NULL;
+	drop_snapshot(s);
+	s->snapshot_index = index;
 	if (s->results.used)
 		s->snapshot_results = jsl_results_save(&s->results);
 	if (!s->results.used || s->snapshot_results != NULL)
-		s->snapshot = s->opts.save(s->opts.arg);
-	s->snapshot_index = index;
-	fill(-1, 0, n);
+		data = s->opts.save(s->opts.arg);
+	fill(n, data, freed);
 }
 
-static void notify_appended(struct jsl_node *n, uint64_t number)
+/* The oldest append that waits has been applied. */
+static void notify_appended(struct jsl_node_state *s)
 {
-	bool freed = false, *outer = n->freed;
+	struct append *a = s->appends;
 
-	jsl_node__watch_free(n, &freed);
-	while (!freed && n->state->appends != NULL &&
-	       n->state->appends->number <= number) {
-		struct append *a = n->state->appends;
-
-		n->state->appends = a->next;
-		if (a->next == NULL)
-			n->state->appends_end = &n->state->appends;
-		if (a->done != NULL)
-			a->done(a->arg);
-		free(a);
-	}
-	if (!freed)
-		jsl_node__watch_free(n, outer);
-	else if (outer != NULL)
-		*outer = true;
+	s->appends = a->next;
+	if (a->next == NULL)
+		s->appends_end = &s->appends;
+	if (a->done != NULL)
+		a->done(a->arg);
+	free(a);
 }
 
 void jsl_node__journal_notice(struct jsl_node *n, const struct jsl_node_notice *it)
 {
-	n->state->waiting--;
+	const bool *freed = n->freed;
+
 	if (n->state->broken)
 		return;
 	switch (it->type) {
 	case JSL_NODE_NOTICE_LOAD: load_state(n, &it->journal); break;
 	case JSL_NODE_NOTICE_APPLY: apply_entry(n, &it->journal); break;
 	case JSL_NODE_NOTICE_SAVE: notify_save(n, it->journal.index); break;
-	default: notify_appended(n, it->journal.index); break;
+	default: notify_appended(n->state); break;
 	}
+	if (!*freed)
+		n->state->waiting -= changes_state(it->type);
 }
 
 /* ---- calls ---- */
@@ -303,8 +410,8 @@ int jsl_node_append(struct jsl_node *n, struct jsl_blob *data, void (*done)(void
 	a = calloc(1, sizeof(*a));
 	if (a == NULL)
 		return -ENOMEM;
-	*a = (struct append){.number = n->state->number + 1, .done = done, .arg = arg};
-	ev.number = a->number;
+	*a = (struct append){.done = done, .arg = arg};
+	ev.number = n->state->number + 1;
 	r = jsl_node__step(n, &step);
 	if (r < 0) {
 		free(a);
@@ -368,7 +475,8 @@ static int new_journal(const struct jsl_node *n, const struct jsl_node_identity 
 	struct jsl_journal_opts opts = {.id = n->id,
 					.boot = who->boot,
 					.voters = &who->voters,
-					.limits = JSL_JOURNAL_LIMITS_INIT,
+					.limits =
+						jsl_node__journal_limits(&n->state->opts),
 					.flags = jsl_io_record_flags(n->record),
 					.new_history = who->new_history,
 					.format = n->state->opts.format};
@@ -439,7 +547,7 @@ int jsl_node__journal_init(struct jsl_node *n, const struct jsl_node_opts *opts,
 		return -ENOMEM;
 	n->state->appends_end = &n->state->appends;
 	jsl_results_init(&n->state->results, who->seed);
-	n->state->fill_event = evtimer_new(n->base, fill, n);
+	n->state->fill_event = evtimer_new(n->base, fill_due, n);
 	if (n->state->fill_event == NULL)
 		return -ENOMEM;
 	r = take_opts(n, opts->journal, to);

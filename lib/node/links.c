@@ -235,13 +235,7 @@ static void receive_journal(struct jsl_node_link *l, struct jsl_journal_message 
 	int r = jsl_node__step(n, &ev);
 
 	if (r < 0 && m->kind == JSL_JOURNAL_SNAPSHOT)
-		jsl_log_write(
-			&n->log,
-			jsl_node__limit_level(n, JSL_NODE_LOG_SNAPSHOT, JSL_LOG_WARN),
-			"journal",
-			"cannot take a snapshot of %" PRIu64 " bytes from %" PRIu64
-			": %s. It is requested again",
-			m->size, m->from, jsl_strerror(r));
+		jsl_node__snapshot_refused(n, m, r);
 }
 
 static void receive_reconfig(struct jsl_node_link *l, const struct jsl_reconfig *reconfig)

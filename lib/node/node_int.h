@@ -60,8 +60,9 @@
 struct event;
 
 #define JSL_NODE_ERRMSG_MAX 512
-#define JSL_NODE_LIST_MAX   80 /* characters of a list of voters */
-#define JSL_NODE_IDS	    16 /* job ids that one system call provides */
+#define JSL_NODE_LIST_MAX   80	 /* characters of a list of voters */
+#define JSL_NODE_SLICE_US   5000 /* of callbacks, before the loop serves its sockets */
+#define JSL_NODE_IDS	    16	 /* job ids that one system call provides */
 
 /* A connection to another node. */
 struct jsl_node_link {
@@ -104,7 +105,7 @@ enum jsl_node_notice_type {
 
 /* An entry or a snapshot on its way to the program. */
 struct jsl_node_applied {
-	uint64_t index;			/* APPENDED: the number of the append */
+	uint64_t index;
 	struct jsl_journal_entry entry; /* owns its data. LOAD has only that */
 	bool has_results;		/* LOAD */
 };
@@ -130,6 +131,13 @@ struct jsl_node_notice {
 			struct jsl_queue_message message; /* owns its payload */
 		} service;
 	};
+};
+
+/* Notices in the order of their callbacks. */
+struct jsl_node_notices {
+	struct jsl_node_notice *of;
+	size_t n, size;
+	size_t next; /* the notices before it are done */
 };
 
 /* Input that a node refuses. */
@@ -241,8 +249,9 @@ struct jsl_node {
 	struct jsl_queue_id ids[JSL_NODE_IDS]; /* random ids for the next jobs */
 	size_t n_ids;
 
-	struct jsl_node_notice *notices;
-	size_t n_notices, notices_size;
+	struct jsl_node_notices batch, notices; /* the current ones, and later ones */
+	uint64_t notice_bytes;			/* of both, with their data */
+	uint64_t slice_us; /* spent in their callbacks since the loop last had its turn */
 	struct event *notify_event;
 	bool *freed; /* while a callback runs: set to true if it frees the node */
 
@@ -411,6 +420,12 @@ void jsl_node__journal_update(void *arg, const struct jsl_journal_update *up);
 void jsl_node__journal_read(void *arg, const struct jsl_op *op);
 void jsl_node__read_notice(struct jsl_node *n, const struct jsl_op *op);
 void jsl_node__journal_notice(struct jsl_node *n, const struct jsl_node_notice *it);
+/** The limits of a journal with the options @o. */
+struct jsl_journal_limits jsl_node__journal_limits(const struct jsl_node_journal *o);
+uint32_t jsl_node__journal_conditions(const struct jsl_node *n);
+/** Logs why this node could not take the SNAPSHOT @m. */
+void jsl_node__snapshot_refused(struct jsl_node *n, const struct jsl_journal_message *m,
+				int err);
 void jsl_node__journal_deinit(struct jsl_node *n);
 
 /* jobs.c */
@@ -479,6 +494,8 @@ void jsl_node__notify(struct jsl_node *n, struct jsl_node_notice notice);
 void jsl_node__fatal(struct jsl_node *n, int err, const char *text);
 /** The same with a text that has its cause already. */
 void jsl_node__fatal_line(struct jsl_node *n, int err, const char *line);
+/** Takes the next notice of n->batch (given). Returns false at the end of the batch. */
+bool jsl_node__notice_pop(struct jsl_node *n, struct jsl_node_notice *ret_it);
 /** Free what @it owns. */
 void jsl_node__notice_free(struct jsl_node_notice *it);
 void jsl_node__notices_deinit(struct jsl_node *n);

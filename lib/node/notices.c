@@ -13,24 +13,36 @@
 #include "io/release.h"
 #include "node/node_int.h"
 
-void jsl_node__notice_free(struct jsl_node_notice *it)
+/* The main blob that @it owns, or NULL. */
+static struct jsl_blob *data_of(const struct jsl_node_notice *it)
 {
 	switch (it->type) {
-	case JSL_NODE_NOTICE_SERVICE:
-		jsl_blob_unref(it->service.event.data);
-		jsl_blob_unref(it->service.voters);
-		jsl_blob_unref(it->service.message.payload);
-		break;
+	case JSL_NODE_NOTICE_SERVICE: return it->service.event.data;
 	case JSL_NODE_NOTICE_START:
 	case JSL_NODE_NOTICE_STOP:
 	case JSL_NODE_NOTICE_PROGRESS:
-	case JSL_NODE_NOTICE_RESULT: jsl_blob_unref(it->message.payload); break;
-	case JSL_NODE_NOTICE_MEMBER: free(it->change); break;
+	case JSL_NODE_NOTICE_RESULT: return it->message.payload;
 	case JSL_NODE_NOTICE_LOAD:
-	case JSL_NODE_NOTICE_APPLY: jsl_blob_unref(it->journal.entry.data); break;
+	case JSL_NODE_NOTICE_APPLY: return it->journal.entry.data;
 	case JSL_NODE_NOTICE_READ:
-	case JSL_NODE_NOTICE_OP_DONE: jsl_blob_unref(it->op.data); break;
-	default: break;
+	case JSL_NODE_NOTICE_OP_DONE: return it->op.data;
+	default: return NULL;
+	}
+}
+
+static size_t bytes_of(const struct jsl_node_notice *it)
+{
+	return sizeof(*it) + jsl_blob_len(data_of(it));
+}
+
+void jsl_node__notice_free(struct jsl_node_notice *it)
+{
+	jsl_blob_unref(data_of(it));
+	if (it->type == JSL_NODE_NOTICE_MEMBER)
+		free(it->change);
+	if (it->type == JSL_NODE_NOTICE_SERVICE) {
+		jsl_blob_unref(it->service.voters);
+		jsl_blob_unref(it->service.message.payload);
 	}
 }
 
@@ -39,30 +51,50 @@ void jsl_node__watch_free(struct jsl_node *n, bool *freed)
 	n->freed = freed;
 }
 
-static int make_room(struct jsl_node *n)
+static int make_room(struct jsl_node_notices *q)
 {
-	size_t size = n->notices_size == 0 ? 16 : n->notices_size * 2;
+	size_t size = q->size == 0 ? 16 : q->size * 2;
 	struct jsl_node_notice *notices;
 
-	if (n->n_notices < n->notices_size)
+	if (q->n < q->size)
 		return 0;
-	notices = realloc(n->notices, size * sizeof(*notices));
+	notices = realloc(q->of, size * sizeof(*notices));
 	if (notices == NULL)
 		return -ENOMEM;
-	n->notices = notices;
-	n->notices_size = size;
+	q->of = notices;
+	q->size = size;
 	return 0;
+}
+
+/* An event that waits for the next pass of the loop must not run earlier. */
+static void wake(struct jsl_node *n)
+{
+	if (!evtimer_pending(n->notify_event, NULL))
+		event_active(n->notify_event, EV_TIMEOUT, 0);
 }
 
 void jsl_node__notify(struct jsl_node *n, struct jsl_node_notice notice)
 {
-	if (make_room(n) < 0) {
+	if (make_room(&n->notices) < 0) {
 		jsl_node__notice_free(&notice);
 		jsl_node__fatal(n, -ENOMEM, "out of memory");
 		return;
 	}
-	n->notices[n->n_notices++] = notice;
-	event_active(n->notify_event, EV_TIMEOUT, 0);
+	n->notices.of[n->notices.n++] = notice;
+	n->notice_bytes += bytes_of(&notice);
+	wake(n);
+}
+
+bool jsl_node__notice_pop(struct jsl_node *n, struct jsl_node_notice *ret_it)
+{
+	if (n->batch.next == n->batch.n) {
+		free(n->batch.of);
+		n->batch = (struct jsl_node_notices){0};
+		return false;
+	}
+	*ret_it = n->batch.of[n->batch.next++];
+	n->notice_bytes -= bytes_of(ret_it);
+	return true;
 }
 
 /* Needs no memory, so that it can report the lack of it. */
@@ -73,7 +105,7 @@ void jsl_node__fatal_line(struct jsl_node *n, int err, const char *line)
 		return;
 	n->fatal_err = err;
 	snprintf(n->fatal, sizeof(n->fatal), "%s", line);
-	event_active(n->notify_event, EV_TIMEOUT, 0);
+	wake(n);
 }
 
 void jsl_node__fatal(struct jsl_node *n, int err, const char *text)
@@ -84,10 +116,16 @@ void jsl_node__fatal(struct jsl_node *n, int err, const char *text)
 	jsl_node__fatal_line(n, err, line);
 }
 
+static void drop_all(struct jsl_node_notices *q)
+{
+	for (size_t i = q->next; i < q->n; i++)
+		jsl_node__notice_free(&q->of[i]);
+	free(q->of);
+}
+
 void jsl_node__notices_deinit(struct jsl_node *n)
 {
-	for (size_t i = 0; i < n->n_notices; i++)
-		jsl_node__notice_free(&n->notices[i]);
-	free(n->notices);
+	drop_all(&n->batch);
+	drop_all(&n->notices);
 	jsl_io_event_free(n->notify_event);
 }

@@ -92,8 +92,10 @@ void jsl_node__op_notice(struct jsl_node *n, const struct jsl_op *answer)
 	remove_waiter(n, node);
 	if (err == 0 && result == NULL)
 		result = n->empty;
+	jsl_blob_ref(result); /* the callback may free the node, which owns n->empty */
 	if (w.done != NULL)
 		w.done(w.arg, err, result);
+	jsl_blob_unref(result);
 }
 
 void jsl_node__ops_deinit(struct jsl_node *n)

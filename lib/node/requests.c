@@ -110,10 +110,11 @@ static void call_back(const struct jsl_node_requests *rs,
 	}
 }
 
-/* The callbacks of one pass come together, so their messages go out in one write. */
+/* The callbacks of one slice come together, so their messages go out in one write. */
 static void call_back_all(evutil_socket_t fd, short what, void *arg)
 {
 	struct jsl_node *n = arg;
+	uint64_t until_us = jsl_now_us() + JSL_NODE_SLICE_US;
 	struct jsl_requests_notice notice;
 	bool freed = false;
 
@@ -124,6 +125,9 @@ static void call_back_all(evutil_socket_t fd, short what, void *arg)
 		call_back(&n->requests, &notice);
 		jsl_blob_unref(notice.data);
 		jsl_stream_unref(notice.stream);
+		if (!freed && jsl_now_us() >= until_us &&
+		    event_add(n->requests.event, &(struct timeval){0}) == 0)
+			break;
 	}
 	if (!freed)
 		jsl_node__watch_free(n, NULL);

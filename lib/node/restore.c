@@ -16,30 +16,44 @@
 #include "io/journal_disk.h"
 #include "node/node_int.h"
 
+static int check_state(const struct jsl_node_opts *opts, const struct jsl_blob *state,
+		       const struct jsl_node_errmsg *to)
+{
+	struct jsl_node_journal journal = JSL_NODE_JOURNAL_INIT;
+	uint64_t max;
+
+	if (opts->journal != NULL) /* jsl_node_new() reports its errors */
+		(void)jsl_opts_in(&journal, opts->journal);
+	max = jsl_node__journal_limits(&journal).state;
+	if (state == NULL)
+		return jsl_node__refuse(to, -EINVAL, "the state is missing");
+	if (jsl_blob_len(state) > max)
+		return jsl_node__refuse(
+			to, -EINVAL,
+			"the state has %zu bytes, which is above the limit "
+			"state_max_mb = %" PRIu64 ". Raise state_max_mb "
+			"for the restore and on all voters",
+			jsl_blob_len(state), max >> 20);
+	return 0;
+}
+
 static int check_restore(const struct jsl_node_opts *opts,
 			 const struct jsl_node_identity *who,
 			 const struct jsl_blob *state, uint64_t epoch,
 			 const struct jsl_node_errmsg *to)
 {
-	const struct jsl_journal_limits limits = JSL_JOURNAL_LIMITS_INIT;
-
 	if (!jsl_voter_list_has(&who->voters, opts->id))
 		return jsl_node__refuse(to, -EINVAL,
 					"node %" PRIu64 " has no vote: restore at one of "
 					"the configured voters",
 					opts->id);
-	if (state == NULL || jsl_blob_len(state) > limits.state)
-		return jsl_node__refuse(to, -EINVAL,
-					"the state is missing, or has more than %" PRIu64
-					" bytes",
-					limits.state);
 	/* Other voters refuse an epoch that is so far above their own. */
 	if (epoch >= JSL_ELECTION_JUMP - 2)
 		return jsl_node__refuse(to, -EINVAL,
 					"epoch = %" PRIu64 ": at most %" PRIu64
 					" is possible",
 					epoch, JSL_ELECTION_JUMP - 3);
-	return 0;
+	return check_state(opts, state, to);
 }
 
 static int write_files(struct jsl_io_record *record, struct jsl_node_identity *who,

@@ -498,10 +498,50 @@ START_TEST(a_callback_may_free_the_node)
 }
 END_TEST
 
+static unsigned n_slow, n_slow_at_timer;
+
+static void note_slow(evutil_socket_t fd, short what, void *arg)
+{
+	(void)fd, (void)what, (void)arg;
+	n_slow_at_timer = n_slow;
+}
+
+/* Takes 1 ms. The first call sets a timer for the next pass of the loop. */
+static void end_slowly(void *arg, const struct jsl_node_reply *reply)
+{
+	uint64_t until_us = jsl_now_us() + 1000;
+
+	(void)arg, (void)reply;
+	while (jsl_now_us() < until_us)
+		continue;
+	if (n_slow++ == 0)
+		event_base_once(base, -1, EV_TIMEOUT, note_slow, NULL,
+				&(struct timeval){0, 1});
+}
+
+START_TEST(slow_callbacks_let_the_loop_run)
+{
+	enum { BURST = 50 };
+
+	start_two(false);
+	for (int i = 0; i < BURST; i++)
+		ck_assert_int_eq(jsl_node_request(members[ASKER].node, SERVER + 1, NULL,
+						  0, end_slowly, NULL, NULL),
+				 0);
+	RUN_UNTIL(base, members[SERVER].arrived == BURST);
+	jsl_node_free(members[SERVER].node); /* all requests end at once */
+	members[SERVER].node = NULL;
+	RUN_UNTIL(base, n_slow == BURST && n_slow_at_timer != 0);
+	ck_assert_uint_le(n_slow_at_timer, 10);
+	stop_all();
+}
+END_TEST
+
 SUITE_MAIN("node_requests", payloads_of_all_sizes_come_back,
 	   members_see_features_and_get_errors_at_once, small_requests_pass_a_large_one,
 	   the_server_hears_of_timeouts_and_cancels, a_sender_fills_only_its_own_room,
 	   a_full_house_of_requests_is_answered, an_idle_link_closes_and_opens_again,
 	   a_leaving_member_sends_its_replies, a_freed_node_writes_its_last_reply,
 	   a_failure_in_gossip_ends_requests, a_killed_member_ends_its_requests,
-	   a_link_needs_a_common_secret, a_callback_may_free_the_node)
+	   a_link_needs_a_common_secret, a_callback_may_free_the_node,
+	   slow_callbacks_let_the_loop_run)

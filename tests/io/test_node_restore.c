@@ -187,6 +187,28 @@ START_TEST(a_restore_that_cannot_work_is_refused)
 }
 END_TEST
 
+START_TEST(the_limit_of_the_state_is_that_of_the_journal)
+{
+	struct jsl_node_journal journal = JSL_NODE_JOURNAL_INIT;
+	struct jsl_blob *state = jsl_blob_new(NULL, 2 << 20);
+	struct jsl_node_opts opts;
+
+	begin();
+	memset(jsl_blob_fill(state), 0, jsl_blob_len(state));
+	opts = opts_of(1);
+	opts.journal = &journal;
+	journal.state_max_mb = 1;
+	ck_assert_int_eq(jsl_node_restore(&opts, state, 7, errmsg, sizeof(errmsg)),
+			 -EINVAL);
+	ck_assert_ptr_nonnull(strstr(
+		errmsg, "2097152 bytes, which is above the limit state_max_mb = 1."));
+	journal.state_max_mb = 2;
+	ck_assert_int_eq(jsl_node_restore(&opts, state, 7, errmsg, sizeof(errmsg)), 0);
+	jsl_blob_unref(state);
+	end();
+}
+END_TEST
+
 static void swap_snapshots(void)
 {
 	char one[64], two[64];
@@ -213,4 +235,5 @@ END_TEST
 
 SUITE_MAIN("node_restore", all_voters_get_the_restored_state,
 	   a_restore_that_cannot_work_is_refused,
+	   the_limit_of_the_state_is_that_of_the_journal,
 	   the_snapshot_of_another_history_is_refused_and_kept)

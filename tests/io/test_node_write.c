@@ -26,6 +26,10 @@ static struct {
 	uint64_t count, origin;
 	struct jsl_blob *large; /* the result of each operation; NULL: the count */
 	bool frees, left;
+	unsigned fills_left; /* until fill() frees the voter */
+	/* of slow callbacks */
+	unsigned slow, in_pass, most_in_pass;
+	struct event *pass_event;
 	/* of the last callback */
 	unsigned ended, refused;
 	int err;
@@ -279,7 +283,173 @@ START_TEST(a_write_is_applied_once_if_its_leader_dies)
 }
 END_TEST
 
+/* ---- callbacks that free the node ---- */
+
+static void free_voter(void)
+{
+	jsl_node_free(t.voter);
+	t.voter = NULL;
+}
+
+static struct jsl_blob *save_and_free(void *arg)
+{
+	free_voter();
+	return save(arg);
+}
+
+static bool fill_and_free(void *arg, struct jsl_blob *state)
+{
+	(void)arg;
+	if (--t.fills_left == 0)
+		free_voter();
+	memset(jsl_blob_fill(state), 0, jsl_blob_len(state));
+	return false;
+}
+
+static void write_until_freed(void)
+{
+	begin(&t.journal);
+	for (int i = 0; i < 3; i++)
+		ck_assert_int_eq(begin_write(t.caller, JSL_NODE_WRITE_MAX, LONG_MS), 0);
+	RUN_UNTIL(t.base, t.voter == NULL);
+	end();
+}
+
+START_TEST(save_and_fill_may_free_the_node)
+{
+	prepare();
+	t.journal.save = save_and_free;
+	t.journal.fill = fill_and_free;
+	write_until_freed();
+	ck_assert_uint_eq(t.fills_left, 0);
+	/* The first call of fill() follows save() at once, and later ones use a timer. */
+	for (unsigned calls = 1; calls <= 2; calls++) {
+		prepare();
+		t.journal.fill = fill_and_free;
+		t.fills_left = calls;
+		write_until_freed();
+		ck_assert_uint_eq(t.fills_left, 0);
+	}
+}
+END_TEST
+
+static struct jsl_blob *free_and_read(void *arg, struct jsl_blob *query)
+{
+	(void)arg;
+	free_voter();
+	ck_assert_uint_eq(jsl_blob_len(query), 0);
+	return NULL;
+}
+
+static struct jsl_blob *read_nothing(void *arg, struct jsl_blob *query)
+{
+	(void)arg, (void)query;
+	return NULL;
+}
+
+static void free_and_end(void *arg, int err, struct jsl_blob *result)
+{
+	(void)arg;
+	free_voter();
+	ck_assert(err == 0 && jsl_blob_len(result) == 0);
+}
+
+START_TEST(an_empty_argument_outlives_the_node)
+{
+	for (int i = 0; i < 2; i++) {
+		prepare();
+		t.journal.read = i == 0 ? free_and_read : read_nothing;
+		begin(&t.journal);
+		ck_assert_int_eq(
+			jsl_node_read(t.voter, NULL, LONG_MS, free_and_end, NULL), 0);
+		RUN_UNTIL(t.base, t.voter == NULL);
+		end();
+	}
+}
+END_TEST
+
+/* ---- slices of callbacks ---- */
+
+enum { BURST = 100 };
+
+static void on_pass(evutil_socket_t fd, short what, void *arg)
+{
+	(void)fd, (void)what, (void)arg;
+	t.in_pass = 0;
+}
+
+/* Takes 1 ms, and counts how many such calls share a pass of the loop. */
+static void be_slow(void *arg)
+{
+	uint64_t until_us = jsl_now_us() + 1000;
+
+	(void)arg;
+	while (jsl_now_us() < until_us)
+		continue;
+	t.slow++;
+	if (++t.in_pass > t.most_in_pass)
+		t.most_in_pass = t.in_pass;
+	if (t.in_pass == 1)
+		event_add(t.pass_event, &(struct timeval){0});
+}
+
+static struct jsl_blob *write_slowly(void *arg, const struct jsl_node_entry *entry)
+{
+	be_slow(arg);
+	return write_count(arg, entry);
+}
+
+static void end_in_order(void *arg, int err, struct jsl_blob *result)
+{
+	on_done(arg, err, result);
+	ck_assert_uint_eq(t.result, t.ended);
+}
+
+static void read_again(void *arg, int err, struct jsl_blob *result)
+{
+	(void)result;
+	ck_assert_int_eq(err, 0);
+	be_slow(arg);
+	if (t.slow < 3 * BURST)
+		ck_assert_int_eq(jsl_node_read(t.voter, NULL, LONG_MS, read_again, NULL),
+				 0);
+}
+
+/* A slice has five such calls. Two slices may lie between two calls of on_pass(). */
+static void expect_slices(unsigned slow)
+{
+	RUN_UNTIL(t.base, t.slow == slow);
+	ck_assert_uint_le(t.most_in_pass, 10);
+}
+
+START_TEST(slow_callbacks_let_the_loop_run_and_keep_their_order)
+{
+	struct jsl_blob *data = zeros(1), *empty = zeros(0);
+
+	prepare();
+	t.pass_event = evtimer_new(t.base, on_pass, NULL);
+	t.journal.write = write_slowly;
+	begin(&t.journal);
+	for (int i = 0; i < BURST; i++)
+		ck_assert_int_eq(
+			jsl_node_write(t.voter, data, LONG_MS, end_in_order, NULL), 0);
+	expect_slices(BURST);
+	RUN_UNTIL(t.base, t.ended == BURST);
+	for (int i = 0; i < BURST; i++)
+		ck_assert_int_eq(jsl_node_append(t.voter, empty, be_slow, NULL), 0);
+	expect_slices(2 * BURST);
+	ck_assert_int_eq(jsl_node_read(t.voter, NULL, LONG_MS, read_again, NULL), 0);
+	expect_slices(3 * BURST);
+	jsl_blob_unref(data);
+	jsl_blob_unref(empty);
+	event_free(t.pass_event);
+	end();
+}
+END_TEST
+
 SUITE_MAIN("node_write", any_node_writes_and_reads,
 	   calls_have_bounds_and_a_leaving_node_waits_for_them,
 	   results_of_reads_do_not_pile_up_at_the_leader,
-	   errors_say_what_the_leader_lacks, a_write_is_applied_once_if_its_leader_dies)
+	   errors_say_what_the_leader_lacks, a_write_is_applied_once_if_its_leader_dies,
+	   save_and_fill_may_free_the_node, an_empty_argument_outlives_the_node,
+	   slow_callbacks_let_the_loop_run_and_keep_their_order)

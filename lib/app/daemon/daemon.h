@@ -15,6 +15,10 @@
 #include "app/daemon/conf.h"
 #include "app/daemon/logfile.h"
 
+/* The journal's state_max_mb. It is twice the highest journal-mb, so that only journal-mb
+ * limits the store, also if the voters have different values. */
+#define DAEMON_STATE_MAX_MB 2000
+
 struct event_base;
 struct event;
 

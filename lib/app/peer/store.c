@@ -327,6 +327,7 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 	p->journal.load = load;
 	p->journal.format = JSL_STORE_FORMAT;
 	p->journal.approves_changes = 1;
+	p->journal.state_max_mb = DAEMON_STATE_MAX_MB;
 	p->journal.writer = daemon_part("JSL_WRITER", "jsl-writer", p->writer);
 	p->journal.accept_loss = owner->daemon->options->accept_loss;
 	return p->store != NULL && p->timer != NULL ? 0 : -ENOMEM;

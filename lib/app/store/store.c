@@ -137,6 +137,7 @@ bool jsl_store_fill(struct jsl_store *s, struct jsl_blob *snapshot, size_t bytes
 void jsl_store_load(struct jsl_store *s, const struct jsl_blob *snapshot)
 {
 	stop_leading(s);
+	jsl_state_snapshot_deinit(&s->snapshot); /* no fill follows a load */
 	jsl_state_deinit(&s->state);
 	s->last_command_us = 0;
 	if (jsl_store__ok(s, jsl_state_init(&s->state, s->opts.seed)))

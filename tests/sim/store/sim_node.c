@@ -187,6 +187,7 @@ static void apply(struct sim_node *n, const struct sim_event *ev)
 static void load(struct sim_node *n, const struct sim_event *ev)
 {
 	sim.loads++;
+	n->saves++; /* ends the calls of fill() */
 	jsl_store_load(n->store, ev->blob);
 }
 

@@ -243,6 +243,7 @@ static int check_room(const struct restore *r)
 
 static int write_voter(const struct restore *r)
 {
+	struct jsl_node_journal journal = JSL_NODE_JOURNAL_INIT;
 	struct jsl_node_opts node = JSL_NODE_OPTS_INIT;
 	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
 	jsl_autofree struct jsl_node_peer *peers = daemon_peers(r->conf, &node.n_peers);
@@ -251,6 +252,8 @@ static int write_voter(const struct restore *r)
 	node.id = r->options->id;
 	node.peers = peers;
 	node.data_dir = r->dir;
+	node.journal = &journal;
+	journal.state_max_mb = DAEMON_STATE_MAX_MB;
 	if (peers == NULL ||
 	    jsl_node_restore(&node, r->restored.snapshot, r->reader.head.epoch, errmsg,
 			     sizeof(errmsg)) < 0)
