@@ -14,10 +14,21 @@ public final class Script {
 	}
 
 	public static void main(String[] steps) throws Exception {
-		for (String step : steps) {
-			String[] parts = step.split("=", 2);
+		for (String step : steps)
+			run(step);
+	}
 
-			run(parts[0], parts.length > 1 ? parts[1] : "");
+	private static void run(String step) throws Exception {
+		String[] parts = step.split("=", 2);
+
+		run(parts[0], parts.length > 1 ? parts[1] : "");
+	}
+
+	private static void runUnchecked(String step) {
+		try {
+			run(step);
+		} catch (Exception e) {
+			throw new IllegalStateException(e);
 		}
 	}
 
@@ -29,6 +40,10 @@ public final class Script {
 		case "input" -> System.out.println(System.in.read());
 		case "hook" -> Runtime.getRuntime().addShutdownHook(
 			new Thread(() -> System.out.println(value)));
+		case "on_stop" -> Runtime.getRuntime().addShutdownHook(
+			new Thread(() -> runUnchecked(value)));
+		case "halt" -> Runtime.getRuntime().halt(0);
+		case "hoard" -> System.out.println(new long[Integer.MAX_VALUE / 2].length);
 		case "add" -> Files.writeString(ROWS, value + " ", StandardOpenOption.CREATE,
 			StandardOpenOption.APPEND, StandardOpenOption.SYNC);
 		case "rows" -> System.out.print(Files.readString(ROWS));
@@ -68,6 +83,15 @@ public final class Script {
 				Files.copy(ROWS, exchange.getResponseBody());
 			exchange.close();
 		});
+		server.createContext("/child", exchange -> {
+			Process child = new ProcessBuilder(System.getProperty("java.home") + "/bin/java",
+				"-Xmx16m", "-version").start();
+
+			exchange.sendResponseHeaders(200, 0);
+			exchange.getResponseBody().write(("" + child.onExit().join().exitValue()).getBytes());
+			exchange.close();
+		});
+		server.createContext("/hang", exchange -> runUnchecked("sleep=3600000"));
 		server.start();
 	}
 

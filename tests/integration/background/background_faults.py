@@ -47,6 +47,12 @@ class Commands(unittest.TestCase):
         shop.client("undeploy")
         self.assertIn("has been deleted", finish(process, 125))
 
+    def test_the_wait_for_the_volume_is_no_part_of_its_timeout(self) -> None:
+        slow = Script(admin, "slow")
+        slow.deploy(f"--server --volume data --shutdown-ms 15000 -- on_stop={FOREVER} serve")
+        self.assertIn("done", slow.client("exec", "--timeout 10s -- out=done"))
+        slow.client("undeploy")
+
     def test_it_counts_against_the_quota(self) -> None:
         small = Script(admin.with_new_key("small", hosting=True, instances=1), "small")
         small.deploy(f"--background -- {FOREVER}")

@@ -68,7 +68,10 @@ class Commands(unittest.TestCase):
         copy = owner.ok("GET", "/volumes/wiki/export?data=replaced").data
         self.assertTrue(b"first" in copy and b"second" not in copy)
 
-        process = wiki.begin_command("add=half")
+        output = wiki.client("exec", "-- add=half hoard", 1)
+        self.assertTrue("Memory limit exceeded" in output and "undone" in output, output)
+
+        process = wiki.begin_command("add=half on_stop=halt")
         wiki.await_states("command")
         self.assertIn("cannot be inspected", wiki.client("profile", "-", 125))
         self.assertIn("another command", wiki.client("exec", status=125))

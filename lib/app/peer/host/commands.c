@@ -277,6 +277,18 @@ static const char *find_obstacle(struct host_command *c, uint64_t age_us)
 	return c->was_listed ? find_withdrawal(c, e) : NULL;
 }
 
+/* The wait for the volume does not count, because it may include an upload. */
+static bool has_timed_out(const struct host_command *c, uint64_t now_us)
+{
+	const struct host_instance *i = c->instance;
+	uint64_t used_us = now_us - c->arrived_us;
+
+	if (i != NULL && i->volume.claimed_us != 0)
+		used_us -= (i->volume.is_mounted ? i->started_us : now_us) -
+			   i->volume.claimed_us;
+	return used_us / 1000 >= c->request->timeout_ms;
+}
+
 static void on_review(evutil_socket_t fd, short what, void *arg)
 {
 	struct host_command *c = arg;
@@ -290,7 +302,7 @@ static void on_review(evutil_socket_t fd, short what, void *arg)
 	obstacle = find_obstacle(c, age_us);
 	if (obstacle != NULL)
 		stop(c, JSL_STATUS_CANCELLED, obstacle);
-	else if (age_us / 1000 >= c->request->timeout_ms)
+	else if (has_timed_out(c, jsl_now_us()))
 		stop(c, JSL_STATUS_TIME_LIMIT,
 		     "its time limit has passed; raise it with --timeout");
 	else if (age_us >= ADMISSION_US)

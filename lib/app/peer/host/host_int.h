@@ -80,6 +80,7 @@ struct host_sleep {
 struct host_volume {
 	struct peer_claim claim;
 	struct jsl_spec *spec; /* until the instance is ready */
+	uint64_t claimed_us;
 	bool is_mounted, is_admitted, is_refused;
 	char why[PEER_VOLUME_TEXT_MAX]; /* the instance is stopped or refused, or "" */
 };

@@ -248,6 +248,13 @@ void host__end(struct host_instance *i, uint64_t now_us, const struct jsl_result
 	free_instance(i);
 }
 
+/* V8. A JVM also exits with a code after an error that one of its limits has caused. */
+static bool has_exited_by_itself(const struct jsl_result *why)
+{
+	return why->status == JSL_STATUS_OK || why->status == JSL_STATUS_NONZERO_EXIT ||
+	       why->status == JSL_STATUS_EXCEPTION;
+}
+
 static void on_end(void *arg, const struct jsl_result *why)
 {
 	struct host_instance *i = arg;
@@ -258,9 +265,10 @@ static void on_end(void *arg, const struct jsl_result *why)
 
 	if (i->command != NULL && why->exit_code >= 0 && !i->volume.is_refused) {
 		host__command_exited(i->command, why);
-		peer_claim_ready(&i->volume.claim);
-		if (i->volume.is_mounted)
+		if (i->volume.is_mounted && has_exited_by_itself(why)) {
+			peer_claim_ready(&i->volume.claim);
 			return; /* V8: it ends with its admission */
+		}
 	}
 	host__end(i, now_us, i->volume.is_refused ? &refusal : why);
 	host__act(h, now_us);

@@ -117,6 +117,7 @@ void host__claim_volume(void *instance)
 	c->core.flags = (i->command != NULL ? JSL_ARBITER_COMMAND : 0) |
 			(s->background ? JSL_ARBITER_BACKGROUND : 0);
 	c->core.revision = host_revision_of(i);
+	i->volume.claimed_us = jsl_now_us();
 	c->jvm = i->jvm;
 	c->size_mb = i->version->volume_mb;
 	jsl_pool_await_volume(i->host->pool, i->pooled);
