@@ -100,6 +100,15 @@ class Services(unittest.TestCase):
         bot.await_log("goodbye")
         admin.ok("PUT", "/keys/ann", {"hosting": True})
 
+    def test_a_pause_starts_nothing(self) -> None:
+        for name, options in ("broken", ""), ("broken-wiki", "--volume data"):
+            broken = Script(owner, name)
+            broken.deploy(f"--background --force {options} -- exit=1")
+            for _ in range(2):  # a startup check would fail
+                broken.client("update", "--min-instances 0")
+            broken.await_states()
+        self.assertIn("does not start", broken.client("update", "--min-instances 0 -- exit=2", 1))
+
     def test_refusals(self) -> None:
         for option in "--hibernate", "--handler Script", "--port 80":
             output = Script(owner, "bad").deploy(f"--background {option}", 125)

@@ -16,6 +16,7 @@
 #include "app/store/objects/versions.h"
 #include "app/store/objects/volumes.h"
 #include "app/store/state/endpoint.h"
+#include "base/cleanup.h"
 
 /* ---- aborts (S42) ---- */
 
@@ -173,6 +174,24 @@ static void list_for_deployment(const struct jsl_state *st,
 			add_revision(to, p, revision_of(v));
 }
 
+/* W29. True if @p only pauses a background service, whose candidate would take work. */
+static bool only_pauses(struct jsl_store *s, const struct jsl_store_proposal *p,
+			const Store__Settings *next)
+{
+	const Store__Command *c = &p->command;
+	const struct jsl_state_version *v = jsl_state_function(&s->state, c->name, 0);
+	jsl_autounref struct jsl_blob *paused = NULL;
+	Store__Request request;
+
+	if (v == NULL || !v->request->background || !c->has_request ||
+	    next->revision != jsl_state_settings(&s->state, c->name)->revision)
+		return false;
+	request = *v->request;
+	JSL_STORE_SET(&request, min_instances, 0);
+	paused = jsl_store__need(s, jsl_store_pack(&request.base));
+	return paused != NULL && jsl_store_same(jsl_store_bytes(paused), c->request);
+}
+
 /* ---- the commit ---- */
 
 static bool is_forced(const struct jsl_store_waiter *w, const Store__Command *c)
@@ -307,6 +326,8 @@ static void roll_out(struct jsl_store *s, struct jsl_store_waiter *w,
 {
 	bool forced = is_forced(w, &p->command);
 	bool has_turn = forced || jsl_store__has_turn(s, w->rollout, &p->command);
+	bool starts =
+		has_turn && !forced && !only_pauses(s, p, &revisions->settings.settings);
 	struct jsl_store_rollout *r;
 
 	if (w->rollout == NULL && has_turn && revisions->n == 0) {
@@ -323,8 +344,7 @@ static void roll_out(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (has_turn && p->command.volume != NULL &&
 	    !jsl_store__volume_is_ready(s, w, &revisions->of[0]))
 		return;
-	jsl_store__rollout_start(s, r, revisions->of,
-				 has_turn && !forced ? revisions->n : 0);
+	jsl_store__rollout_start(s, r, revisions->of, starts ? revisions->n : 0);
 	if (has_turn && jsl_store__rollout_is_decided(r))
 		decide(s, w, p);
 	else
