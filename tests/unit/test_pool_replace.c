@@ -409,6 +409,22 @@ START_TEST(an_outdated_instance_serves_while_its_successors_fail)
 }
 END_TEST
 
+START_TEST(a_revision_that_the_leader_lacks_holds_up_no_other_call)
+{
+	const struct call *lost, *next;
+
+	begin();
+	warm(1);
+	SETTINGS(1).revision++;
+	lost = call(1, 1);
+	SETTINGS(1).revision--; /* the store is restored */
+	next = call(1, 1);
+	pass(1000);
+	ck_assert_int_eq(lost->outcome, JSL_POOL_NO_CODE);
+	ck_assert_int_eq(next->outcome, ANSWERED);
+}
+END_TEST
+
 START_TEST(the_successor_of_an_outdated_server_must_survive)
 {
 	begin();
@@ -598,6 +614,7 @@ SUITE_MAIN("pool_replace", a_commit_adopts_the_instance_and_its_code,
 	   a_release_ends_the_hanging_start_of_the_old_version,
 	   a_call_takes_back_memory_outside_the_reserve,
 	   an_outdated_instance_serves_while_its_successors_fail,
+	   a_revision_that_the_leader_lacks_holds_up_no_other_call,
 	   the_successor_of_an_outdated_server_must_survive,
 	   quick_changes_start_one_successor_at_a_time,
 	   a_replaced_version_gets_a_successor_only_for_calls,

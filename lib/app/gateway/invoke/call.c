@@ -121,6 +121,7 @@ void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 
 	c->number = e->number;
 	c->version = e->version;
+	c->revision = e->revision;
 	c->owner = e->owner;
 	c->on_end = on_end;
 	r = jsl_invoker_call(x->gateway->invoker, e, call, nested, take_end, x,
@@ -135,7 +136,8 @@ void jsl_call_handler(struct jsl_exchange *x, const Store__Endpoint *e,
 bool jsl_call_may_follow(struct jsl_exchange *x, const struct jsl_access *a)
 {
 	if (a->pass.status == 0 && jsl_endpoint_is_handler(a->endpoint) &&
-	    a->endpoint->number != jsl_call_of(x)->number)
+	    (a->endpoint->number != jsl_call_of(x)->number ||
+	     a->endpoint->revision < jsl_call_of(x)->revision))
 		return true;
 	if (jsl_access_is_superseded(a))
 		jsl_exchange_problem(x, a->pass.status, a->pass.code, a->pass.detail);

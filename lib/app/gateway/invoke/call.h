@@ -20,13 +20,13 @@ typedef void (*jsl_call_end_fn)(struct jsl_exchange *x,
 struct jsl_call_context {
 	bool is_owner; /* or an administrator: the caller may see traces */
 	bool cold;
-	bool has_stream;		 /* in either direction */
-	bool has_hosting;		 /* the owner had it when the call began */
-	bool has_marker;		 /* for its Idempotency-Key */
-	bool failed;			 /* it counts as an error, whatever its status */
-	uint64_t number, version, owner; /* of the endpoint */
-	uint64_t client;		 /* to whom the Idempotency-Key belongs */
-	uint64_t began_us;		 /* 0: the call is not counted */
+	bool has_stream;  /* in either direction */
+	bool has_hosting; /* the owner had it when the call began */
+	bool has_marker;  /* for its Idempotency-Key */
+	bool failed;	  /* it counts as an error, whatever its status */
+	uint64_t number, version, revision, owner; /* of the endpoint */
+	uint64_t client;   /* to whom the Idempotency-Key belongs */
+	uint64_t began_us; /* 0: the call is not counted */
 	struct jsl_key counts;
 	struct jsl_invocation *invocation;
 	jsl_call_end_fn on_end;

@@ -47,6 +47,7 @@ struct jsl_invocation {
 	struct jsl_blob *refusal;  /* the last one, for its message */
 	struct jsl_stream *stream; /* of the request, or NULL */
 	uint64_t request_id;	   /* of the node; 0: it is at no worker */
+	uint64_t number, revision; /* of its endpoint */
 	uint64_t limit_ms;	   /* of its start and its run */
 	enum jsl_answer_kind kind; /* not 0: the router has ended it */
 	const char *message;	   /* likewise */
@@ -391,6 +392,18 @@ static void arm(struct jsl_invoker *v, uint64_t now_us)
 		v->armed_us = deadline;
 }
 
+/* W1. A revision shrinks only when the store is restored, and then no worker has it. */
+static bool has_lost_revision(const struct jsl_invocation *c)
+{
+	const struct jsl_store_client *store = c->invoker->opts.store;
+	const Store__Endpoint *e =
+		store != NULL
+			? jsl_catalog_get(jsl_store_client_catalog(store), c->number)
+			: NULL;
+
+	return e != NULL && e->revision < c->revision;
+}
+
 static void act(struct jsl_invoker *v, uint64_t now_us, const struct jsl_router_action *a)
 {
 	struct jsl_invocation *c;
@@ -400,7 +413,10 @@ static void act(struct jsl_invoker *v, uint64_t now_us, const struct jsl_router_
 		return;
 	}
 	c = jsl_container_of(a->call, struct jsl_invocation, routed);
-	if (a->kind == JSL_ROUTER_SEND)
+	if (a->kind == JSL_ROUTER_SEND && has_lost_revision(c))
+		give_up(c, c->routed.repeated ? JSL_ANSWER_LOST : JSL_ANSWER_GONE,
+			"The store was restored during the call");
+	else if (a->kind == JSL_ROUTER_SEND)
 		send_call(c, now_us, a);
 	else if (a->kind == JSL_ROUTER_RECALL)
 		recall(c);
@@ -512,6 +528,8 @@ int jsl_invoker_call(struct jsl_invoker *v, const Store__Endpoint *endpoint,
 	if (c == NULL)
 		return -ENOMEM;
 	*c = (struct jsl_invocation){.invoker = v, .done = done, .arg = arg};
+	c->number = endpoint->number;
+	c->revision = endpoint->revision;
 	c->routed.repeatable = may_repeat(endpoint, call);
 	c->routed.nested = nested;
 	c->routed.handshake = (call->flags & JSL_CALL_WEBSOCKET) != 0;

@@ -108,6 +108,22 @@ void jsl_pool__load(struct jsl_pool *p, struct jsl_pool_version *v,
 	jsl_pool__recount(p, v);
 }
 
+/*
+ * W1. The leader lacks the revision of a call that came before the fetch, as after a
+ * restore of the store. Such a call would hold up all calls behind it.
+ */
+static void refuse_unknown_revisions(struct jsl_pool *p, uint64_t now_us,
+				     struct jsl_pool_version *v)
+{
+	jsl_list_foreach_safe (it, &v->queue) {
+		struct jsl_pool_call *c = pool_call_of(it);
+
+		if (!pool_has_code_for(v, c) && c->since_us <= v->asked_us &&
+		    JSL_RULE(W1_UNKNOWN))
+			jsl_pool__reject(p, now_us, c, JSL_POOL_NO_CODE);
+	}
+}
+
 int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
 		    const struct jsl_version_settings *s)
 {
@@ -119,6 +135,7 @@ int jsl_pool_loaded(struct jsl_pool *p, uint64_t now_us,
 	if (jsl_pool_describe(p, now_us, s) < 0)
 		return -ENOMEM;
 	jsl_pool__load(p, v, s);
+	refuse_unknown_revisions(p, now_us, v);
 	return 0;
 }
 
@@ -195,6 +212,7 @@ bool jsl_pool__next_upkeep(struct jsl_pool *p, uint64_t now_us,
 						.number = v->settings.number};
 		if (is_in_use(p, v)) {
 			v->fetching = true;
+			v->asked_us = now_us;
 		} else {
 			ret->kind = JSL_POOL_FORGET;
 			jsl_pool__forget(p, v);

@@ -194,6 +194,7 @@ struct jsl_pool_version {
 	uint64_t revision, hard_revision; /* of the loaded code */
 	uint64_t called_revision;	  /* the newest that a call has named */
 	uint64_t fetch_us;		  /* no FETCH before */
+	uint64_t asked_us;		  /* when the last FETCH began */
 
 	struct jsl_list instances;	   /* the oldest first */
 	struct jsl_pool_instance *sleeper; /* one of them, or NULL */
