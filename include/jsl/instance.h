@@ -238,8 +238,9 @@ struct jsl_instance_opts {
 	/**
 	 * The instance should be replaced, but takes calls until it is stopped. why
 	 * (borrowed) is like "its temporary disk is full". This is called at most once.
-	 * A handler's stuck call still counts against the concurrency. May be NULL, and
-	 * then timeouts drain the instance, while a full disk or heap has no effect.
+	 * A handler's stuck call still counts against the concurrency. With a volume, it
+	 * is also called when the health path has not responded for a minute. May be
+	 * NULL, and then timeouts drain the instance, while other causes have no effect.
 	 */
 	void (*on_degraded)(void *arg, const char *why);
 	/**

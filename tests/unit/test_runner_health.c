@@ -53,12 +53,38 @@ START_TEST(w13_three_failed_probes_in_a_row_make_it_unhealthy)
 	bool healthy;
 
 	for (size_t i = 0; i < JSL_COUNT(results); i++) {
-		jsl_runner__health_probed(&h, results[i]);
+		jsl_runner__health_probed(&h, results[i], true);
 		if (jsl_runner__health_pop_change(&h, &healthy))
 			changes[i] = healthy ? '+' : '-';
 	}
 	ck_assert_str_eq(changes, ".....-.+.");
 	ck_assert(!jsl_runner__health_pop_degraded(&h));
+}
+END_TEST
+
+/* Returns the number of probes with @result that degrade @h, or 0 if 100 do not. */
+static int probes_until_degraded(struct jsl_runner__health *h, uint32_t result,
+				 bool has_volume)
+{
+	for (int n = 1; n <= 100; n++) {
+		jsl_runner__health_probed(h, result, has_volume);
+		if (jsl_runner__health_pop_degraded(h))
+			return n;
+	}
+	return 0;
+}
+
+/* A probe follows 2 s after the last one, and times out after 5 s. */
+START_TEST(v2_a_silent_minute_degrades_a_server_with_a_volume)
+{
+	struct jsl_runner__health h = {0};
+
+	ck_assert_int_eq(probes_until_degraded(&h, JSL_PROBE_UNANSWERED, false), 0);
+	ck_assert_int_eq(probes_until_degraded(&h, 503, true), 0);
+	ck_assert_int_eq(probes_until_degraded(&h, JSL_PROBE_UNANSWERED, true), 9);
+	ck_assert_str_eq(h.degraded, JSL_RUNNER__SILENT);
+	h = (struct jsl_runner__health){0};
+	ck_assert_int_eq(probes_until_degraded(&h, JSL_PROBE_REFUSED, true), 30);
 }
 END_TEST
 
@@ -81,4 +107,5 @@ END_TEST
 
 SUITE_MAIN("runner health", w13_versions_of_0_3_keep_the_port_test,
 	   w13_three_failed_probes_in_a_row_make_it_unhealthy,
+	   v2_a_silent_minute_degrades_a_server_with_a_volume,
 	   w6_only_timeouts_without_a_response_degrade_a_server)

@@ -5,10 +5,23 @@
 
 #include "runner/instance/health.h"
 
-enum { FAILED_PROBES = 3, TIMEOUTS = 3 };
+enum { FAILED_PROBES = 3, TIMEOUTS = 3, SILENCE_MS = 60000 };
 
-void jsl_runner__health_probed(struct jsl_runner__health *h, uint32_t result)
+/* As in HealthCheck.java. Adding these up leaves out pauses and sleeps. */
+enum { INTERVAL_MS = 2000, PROBE_TIMEOUT_MS = 5000 };
+
+void jsl_runner__health_probed(struct jsl_runner__health *h, uint32_t result,
+			       bool has_volume)
 {
+	if (result == JSL_PROBE_UNANSWERED)
+		h->silent_ms += INTERVAL_MS + PROBE_TIMEOUT_MS;
+	else if (result == JSL_PROBE_REFUSED || result == JSL_PROBE_CLOSED)
+		h->silent_ms += INTERVAL_MS;
+	else
+		h->silent_ms = 0;
+	/* V2. Without a volume, an unhealthy instance gets a successor anyway. */
+	if (has_volume && h->silent_ms >= SILENCE_MS)
+		jsl_runner__health_degrade(h, JSL_RUNNER__SILENT);
 	h->probe = result;
 	if (result >= 200 && result < 300)
 		h->failed_probes = 0;

@@ -15,6 +15,7 @@
 /* Why an instance is degraded. */
 #define JSL_RUNNER__STUCK     "its handler is stuck in a call that has timed out"
 #define JSL_RUNNER__TIMEOUTS  "three calls in a row have timed out"
+#define JSL_RUNNER__SILENT    "its health path has not responded for a minute"
 #define JSL_RUNNER__DISK_FULL "its temporary disk is full"
 #define JSL_RUNNER__EXHAUSTED JSL_INSTANCE_OUT_OF_MEMORY
 
@@ -22,12 +23,14 @@
 struct jsl_runner__health {
 	uint32_t failed_probes; /* in a row */
 	uint32_t probe;		/* the last result */
+	uint32_t silent_ms;	/* since the last response to a probe */
 	uint32_t timeouts;	/* since the last response to a call */
 	const char *degraded;	/* the first cause (static); NULL: none */
 	bool told_unhealthy, told_degraded;
 };
 
-void jsl_runner__health_probed(struct jsl_runner__health *h, uint32_t result);
+void jsl_runner__health_probed(struct jsl_runner__health *h, uint32_t result,
+			       bool has_volume);
 
 static inline void jsl_runner__health_answered(struct jsl_runner__health *h)
 {

@@ -195,7 +195,8 @@ static bool take_report(struct jsl_instance *i, const struct jsl_runner__report 
 		jsl_runner__health_degrade(&i->health, JSL_RUNNER__EXHAUSTED);
 		return true;
 	case JSL_FRAME_PROBED:
-		jsl_runner__health_probed(&i->health, report->probe);
+		jsl_runner__health_probed(&i->health, report->probe,
+					  i->job->volume != NULL);
 		return i->job->health_path != NULL;
 	case JSL_FRAME_PREPARED:
 		jsl_runner__life_prepared(i, report->id, now);

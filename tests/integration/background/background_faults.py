@@ -60,6 +60,18 @@ class Commands(unittest.TestCase):
         small.client("undeploy")
 
 
+class Servers(unittest.TestCase):
+    def test_a_silent_health_path_restarts_a_server_with_a_volume(self) -> None:
+        stuck = Script(admin, "stuck")
+        stuck.deploy("--server --health-path / --volume data --min-instances 1 --wall-ms 1000 "
+                     "-- add=row serve")
+        admin.expect(504, "POST", "/fn/stuck/hang")
+        await_warning("jsl-client update stuck --force")
+        stuck.await_log("its health path has not responded for a minute")
+        self.assertEqual(stuck.rows(), ["row", "row"])
+        stuck.client("undeploy")
+
+
 class Services(unittest.TestCase):
     def test_releases_keep_the_minimum_and_no_more(self) -> None:
         bot = Script(admin, "bot")

@@ -83,8 +83,10 @@ static void report_unhealthy(struct diagnosis *d, const Store__Endpoint *e)
 {
 	report(d, e, JSL_FUNCTION_PROBLEM(UNHEALTHY),
 	       "has an instance on worker %" PRIu64 " whose health path fails. Read "
-	       "jsl-client logs %s, and check the services that the function uses.",
-	       d->worker, e->name);
+	       "jsl-client logs %s, and check the services that the function uses. "
+	       "If the server hangs, jsl-client threads %s shows where, and jsl-client "
+	       "update %s --force restarts it.",
+	       d->worker, e->name, e->name, e->name);
 }
 
 /* ---- minimums ---- */
