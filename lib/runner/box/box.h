@@ -32,6 +32,7 @@ struct box_opts {
 	bool twin;	  /* java may start a twin, to hibernate */
 	const char *dir;  /* the working directory; NULL: the usual one */
 	const char *view; /* java gets a writable view of this tree; NULL: none */
+	const char *pin;  /* see box_pin(); NULL: no such directory */
 	bool sealed;	  /* the view only provides the place of the volume */
 	bool syncs;	  /* the filter passes fsync and its relatives to jsl-box */
 	/* Its place: absolute in a sandbox, and otherwise relative. NULL: it has none. */
@@ -73,6 +74,12 @@ int box_set_up(const struct box_opts *o);
  * be empty, and mounted with @flags. This needs CAP_SYS_ADMIN and CAP_DAC_OVERRIDE.
  */
 void box_mount_view(const struct box_opts *o, unsigned long flags);
+
+/**
+ * Let @dir keep showing the files that it has now, even if they are replaced outside the
+ * sandbox. If that fails, @dir stays as it is. This needs CAP_SYS_ADMIN.
+ */
+void box_pin(const char *dir);
 
 /** Without a sandbox: copy o->view into the working directory. */
 void box_copy_view(const struct box_opts *o);

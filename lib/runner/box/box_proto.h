@@ -80,6 +80,7 @@ enum {
 #define JSL_BOX_RESERVE "reserve=" /* and then box_opts.reserve_bytes, unless 0 */
 #define JSL_BOX_SEALED	"sealed"   /* the view is read-only */
 #define JSL_BOX_SYNCS	"syncs"	   /* see syncs.c */
+#define JSL_BOX_PIN	"pin="	   /* and then a directory; see pin.c */
 
 #define JSL_BOX_VARIABLES_MAX 64
 #define JSL_BOX_LISTENERS_MAX 32

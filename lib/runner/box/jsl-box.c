@@ -126,6 +126,8 @@ static void parse_option(struct box_opts *o, const char *word)
 		o->dir = word + strlen(JSL_BOX_CHDIR);
 	else if (strncmp(word, JSL_BOX_VIEW, strlen(JSL_BOX_VIEW)) == 0)
 		o->view = word + strlen(JSL_BOX_VIEW);
+	else if (strncmp(word, JSL_BOX_PIN, strlen(JSL_BOX_PIN)) == 0)
+		o->pin = word + strlen(JSL_BOX_PIN);
 	else
 		parse_volume_option(o, word);
 }

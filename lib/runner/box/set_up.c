@@ -218,6 +218,8 @@ int box_set_up(const struct box_opts *o)
 	if (o->sandbox) {
 		if (!o->native)
 			forbid_exec_of_files();
+		if (o->pin != NULL)
+			box_pin(o->pin);
 		mount_tmp(o);
 		if (o->volume != NULL)
 			box_mount_volume(o);

@@ -61,6 +61,9 @@ static void add_box(struct jsl_runner__command *c, const struct jsl_runner__host
 		jsl_runner__arg(c, JSL_BOX_NATIVE);
 	if (jsl_runner__command_has_twin(host, p))
 		jsl_runner__arg(c, JSL_BOX_TWIN);
+	if (p->kind == JSL_VM_RUN && !p->unpacks) /* the dot follows a link */
+		jsl_runner__arg(c, JSL_BOX_PIN "%s/lib/.",
+				jsl_runner__command_jdk(host, p)->home);
 	jsl_runner__add_directory(c, host, p);
 	if (p->volume != NULL)
 		add_volume(c, host, p->volume);
