@@ -635,6 +635,16 @@ JSL_API uint64_t jsl_instance_last_traffic_us(const struct jsl_instance *i);
 JSL_API const char *jsl_instance_warning(const struct jsl_instance *i);
 
 /**
+ * Tells whether the JDK of an instance has been replaced since its JVM started. The
+ * instance should then be replaced too. In a sandbox it keeps the old files of the JDK's
+ * lib directory meanwhile. The runner looks at each JDK at most once a second for this.
+ *
+ * @param i the instance
+ * @return false before it has a JVM, and after its end
+ */
+JSL_API bool jsl_instance_is_outdated(struct jsl_instance *i);
+
+/**
  * Requests a thread dump in the format of jstack, which includes deadlocks. The instance
  * may be starting, idle, busy or stopping. Requests that overlap share one dump.
  *
@@ -690,6 +700,7 @@ JSL_API uint64_t jsl_instance_heap_max(const struct jsl_instance *i);
  *  - -EAGAIN: the instance is not ready yet;
  *  - -ESHUTDOWN: it drains or has ended;
  *  - -EHOSTDOWN: it hibernates, and a capture does not wake it;
+ *  - -ESTALE: a profile could crash it, because its JDK has been replaced;
  *  - -EBUSY: its JVM is working on another capture;
  *  - -EUSERS: its owner has JSL_CAPTURES_MAX captures in this runner;
  *  - -ENOMEM, or an error of creating a directory or a process

@@ -11,6 +11,7 @@ from pathlib import Path
 from soak_cluster import DIR, JDK
 
 ARCHIVES = DIR / 'data' / 'archive'
+upgrades = [0.0]  # the times of day at which they were complete
 
 
 def install() -> None:
@@ -38,4 +39,5 @@ def upgrade() -> str:
     fresh.write_text(f'JAVA_VERSION="{version}"\n')
     fresh.chmod(0o644)
     fresh.replace(JDK / 'release')
+    upgrades.append(time.time())
     return version

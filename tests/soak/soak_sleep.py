@@ -2,7 +2,7 @@
 """Hibernation in the soak. A handler and a server sleep through faults (W23 to W26).
 
 * An instance wakes with the memory that it had, and continues to count its calls.
-* A sleeping instance stays until its worker stops.
+* A sleeping instance stays until its worker stops or its JDK is upgraded (W34).
 * Without a fault, a call wakes a sleeping instance instead of starting a new one.
 
 The census shows whether a deleted function leaves an image, a process or a descriptor.
@@ -12,6 +12,7 @@ import time
 from random import Random
 from typing import Any
 
+import soak_jdk
 from fixture import expect, same
 from fixture.sleep import HAS_IMAGES
 from soak_cluster import PEERS, outages, wait_for
@@ -36,6 +37,7 @@ class Sleeper(Caller):
         self.last_calls: dict[int, tuple[int, float]] = {}  # with their number and time
         self.asleep: dict[str, int | None] = {}  # with the process id of their worker
         self.asleep_since = 0.0
+        self.started = 0.0  # no later than the start of the oldest of them
         self.lock = threading.Lock()
 
     def uses(self) -> Uses:
@@ -63,21 +65,22 @@ class Sleeper(Caller):
         listed = {instance['id'] for instance in instances(self.name)}
         due = {name for name, pid in self.asleep.items() if pid in running_workers().values()}
         if not due <= listed:
-            return False
+            return self.started <= soak_jdk.upgrades[-1]
         if outages.any_since(self.asleep_since):
             self.counts['sleeps through a fault'] += len(due)
         return True
 
     def is_asleep(self) -> bool:
         """True if no instance is awake. A fault may have left no instance at all."""
-        workers, found = running_workers(), instances(self.name)
+        asked, workers, found = time.time(), running_workers(), instances(self.name)
+        self.started = asked - max((i['age_ms'] for i in found), default=0) / 1000
         self.asleep = {instance['id']: workers.get(instance['worker']) for instance in found}
         self.asleep_since = time.time()
         return all(instance['state'] == ASLEEP for instance in found)
 
     def wake(self) -> None:
         began = time.time()
-        states = {instance['state'] for instance in instances(self.name)}
+        states = {'outdated' if i['outdated'] else i['state'] for i in instances(self.name)}
         answer = self.call(f'POST /fn/{self.name}/')
         if answer is None:
             return

@@ -188,6 +188,9 @@ c_tests += %D%/test_pool_starts
 %C%_test_pool_starts_LDADD = $(%C%_test_pool_LDADD)
 c_tests += %D%/test_pool_overload
 %C%_test_pool_overload_LDADD = $(%C%_test_pool_LDADD)
+c_tests += %D%/test_pool_renewal
+%C%_test_pool_renewal_LDADD = $(%C%_test_pool_LDADD)
+
 c_tests += %D%/test_pool_restore
 %C%_test_pool_restore_LDADD = $(%C%_test_pool_LDADD)
 c_tests += %D%/test_pool_background

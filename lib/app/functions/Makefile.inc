@@ -36,6 +36,7 @@ noinst_LTLIBRARIES += %D%/libjsl-functions.la
 	%D%/pool/release/candidates.c \
 	%D%/pool/release/catalog.c \
 	%D%/pool/release/release.h \
+	%D%/pool/release/renewal.c \
 	%D%/pool/release/successors.c \
 	%D%/pool/release/volumes.c \
 	%D%/pool/start/capacity.c \

@@ -142,11 +142,14 @@ bool jsl_runner__jdk_was_replaced(struct jsl_runner__jdk *jdk)
 {
 	bool release = is_another_part(jdk, "release", &jdk->stamps[0]);
 	bool modules = is_another_part(jdk, "lib/modules", &jdk->stamps[1]);
+	bool jvm = is_another_part(jdk, "lib/server/libjvm.so", &jdk->stamps[2]);
 	bool jars = has_other_jars(jdk);
 	char *version;
 
-	if (!release && !modules)
+	jdk->checked_us = jsl_now_us();
+	if (!release && !modules && !jvm)
 		return jars;
+	jdk->edition++;
 	version = read_version(jdk->home);
 	if (version != NULL) {
 		free(jdk->version);

@@ -62,8 +62,9 @@ struct jsl_runner__jdk {
 	 */
 	char *paths[JSL_RUNNER__JDK_PATHS_MAX];
 	size_t n_paths;
-	struct jsl_runner__jdk_stamp
-		stamps[2]; /* of two files that an upgrade replaces */
+	struct jsl_runner__jdk_stamp stamps[3]; /* of files that an upgrade replaces */
+	uint32_t edition;    /* grows when one of those files is replaced */
+	uint64_t checked_us; /* when they were last looked at */
 	const struct jsl_runner__classpath *classpath; /* borrowed; NULL: no jars */
 	/* Of its jars, and in the last places of those of JUnit. */
 	struct jsl_runner__jdk_stamp

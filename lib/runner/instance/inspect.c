@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* The functions that look into an instance: heap use, thread dumps and captures. */
+/* The functions that look into an instance: its JDK, its heap, dumps and captures. */
 
 #include "config.h"
 
@@ -7,6 +7,25 @@
 
 #include "base/util.h"
 #include "runner/instance/instance_int.h"
+
+enum { JDK_CHECK_US = 1000000 };
+
+/** Looks at the files of the JDK, unless the last look is younger than @max_age_us. */
+static bool has_old_jdk(const struct jsl_instance *i, uint64_t max_age_us)
+{
+	const struct jsl_runner__pooled *e = i->job->attempt.pooled;
+	struct jsl_runner__jdk *jdk =
+		jsl_runner__jdks_of(i->vm->host, i->vm->profile.jdk);
+
+	if (jsl_now_us() - jdk->checked_us >= max_age_us)
+		jsl_runner__pool_refresh_jdk(e->pool, jdk);
+	return e->edition != jdk->edition;
+}
+
+bool jsl_instance_is_outdated(struct jsl_instance *i)
+{
+	return i->vm != NULL && has_old_jdk(i, JDK_CHECK_US);
+}
 
 uint64_t jsl_instance_heap_max(const struct jsl_instance *i)
 {
@@ -79,6 +98,9 @@ int jsl_instance_capture(struct jsl_instance *i, enum jsl_capture_kind kind,
 		return i->state == STARTING ? -EAGAIN : -ESHUTDOWN;
 	if (!is_awake(i))
 		return -EHOSTDOWN;
+	/* The recorder reads the JDK's files, and not every box keeps the old ones. */
+	if (kind != JSL_CAPTURE_HEAP_DUMP && has_old_jdk(i, 0))
+		return -ESTALE;
 	opts.file = (struct jsl_runner__held_file_opts){.all = &i->set->held_files,
 							.dirs = i->set->jobs->dirs,
 							.feeds = i->set->jobs->feeds,

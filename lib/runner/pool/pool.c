@@ -269,6 +269,7 @@ static int add(struct jsl_runner__pool *pool, const struct jsl_runner__profile *
 					 .state = JSL_POOL_STARTING,
 					 .archived = p->archive != NULL,
 					 .started_us = jsl_now_us()};
+	e->edition = jsl_runner__jdks_of(pool->host, p->jdk)->edition;
 	err = jsl_runner__vm_new(&e->vm, pool->vms, p, priority, &pool_ops, e);
 	if (err != 0) {
 		free(e);

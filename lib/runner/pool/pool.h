@@ -35,6 +35,7 @@ struct jsl_runner__pooled {
 	bool warmed_up; /* it has loaded what most programs need, or is loading it */
 	bool archived;	/* it maps a class archive */
 	uint32_t uses;
+	uint32_t edition;		  /* of its JDK at its start */
 	uint64_t started_us, acquired_us; /* CLOCK_BOOTTIME */
 };
 

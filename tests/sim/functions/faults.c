@@ -293,5 +293,8 @@ struct world *world_draw(uint64_t seed)
 		after(w, between(w, 0, 5 * SECONDS), NULL, on_change, NULL);
 	if (chance(w, 60))
 		after(w, between(w, 0, 5 * SECONDS), NULL, on_release, NULL);
+	each_worker (n, w)
+		if (seed % 13 >= 9)
+			after(w, 50 * SECONDS, n, worker_update_jdk, NULL);
 	return w;
 }

@@ -26,7 +26,8 @@ bool instance_serves(const struct instance *i)
 
 bool instance_is_flawed(const struct instance *i)
 {
-	return i->unhealthy || i->revision < i->worker->revisions[i->version->number];
+	return i->unhealthy || i->has_old_jdk ||
+	       i->revision < i->worker->revisions[i->version->number];
 }
 
 static void on_recovered(struct world *w, struct node *n, void *arg)
@@ -55,7 +56,7 @@ static bool has_flawed_instance(const struct node *n, const struct version *v)
 		const struct instance *i = jsl_container_of(it, struct instance, link);
 
 		if (i->version == v && instance_serves(i) && instance_is_flawed(i) &&
-		    (i->unhealthy || v->revised_softly))
+		    (i->unhealthy || i->has_old_jdk || v->revised_softly))
 			return true;
 	}
 	return false;

@@ -227,7 +227,8 @@ static bool may_be_extra(const struct world *w, const struct instance *i)
 	uint64_t last_call_us = WALL_US + (f->stream_us != 0 ? REPLACED_DRAIN_US : 0);
 
 	return f->is_service || i->candidate != NULL || (i->replaces && !i->ready) ||
-	       i->unhealthy || (instance_is_flawed(i) && i->version->revised_softly) ||
+	       i->unhealthy || i->has_old_jdk ||
+	       (instance_is_flawed(i) && i->version->revised_softly) ||
 	       w->now_us - i->relieved_us <= LAG_US + last_call_us + MARGIN_US;
 }
 
@@ -509,6 +510,11 @@ bool rules_settle(struct world *w)
 		       "W7: an idle router has a timer");
 		expect(w, jsl_router_stats(g->router).doubted == 0,
 		       "W5: a sound worker stays in doubt");
+	}
+	each_worker (n, w) {
+		jsl_list_foreach (it, &n->instances)
+			expect(w, !instance_of(it)->has_old_jdk,
+			       "W34: an instance stays on the old JDK");
 	}
 	for (unsigned i = 0; i < w->n_versions; i++)
 		check_at_rest(w, &w->versions[i]);

@@ -83,6 +83,16 @@ void worker_end(struct world *w, struct node *n)
 	jsl_pool_free(n->pool);
 }
 
+void worker_update_jdk(struct world *w, struct node *n, void *arg)
+{
+	(void)arg;
+	trace(w, "worker %" PRIu64 " gets a new JDK", n->id);
+	jsl_list_foreach (it, &n->instances) {
+		instance_of(it)->has_old_jdk = true;
+		jsl_pool_outdate(n->pool, w->now_us, instance_of(it)->pooled);
+	}
+}
+
 /* ---- versions ---- */
 
 uint32_t worker_part(const struct world *w, const struct node *n, const struct version *v,

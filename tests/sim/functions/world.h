@@ -151,7 +151,7 @@ struct instance {
 	struct jsl_list link;		  /* in its worker */
 	uint64_t revision, started_us, ready_us, bytes;
 	uint64_t measured_bytes; /* as the pool was last told */
-	bool ready, draining, stopping, unhealthy;
+	bool ready, draining, stopping, unhealthy, has_old_jdk;
 	const struct rollout *candidate; /* until its adoption, or NULL */
 	bool replaces; /* it has started as a candidate, or beside a flawed instance */
 	uint64_t relieved_us; /* when another may last have taken over from it, or 0 */
@@ -363,6 +363,8 @@ void worker_abandon(struct world *w, struct request *q);
 void worker_answer(struct world *w, struct request *q);
 /** Send q->head. */
 void worker_send_head(struct world *w, struct request *q);
+/** An event: the JDK of @n is replaced (W34). */
+void worker_update_jdk(struct world *w, struct node *n, void *arg);
 /** Refuse new calls, finish the others, and exit (W9). */
 void worker_leave(struct world *w, struct node *n);
 
@@ -382,7 +384,7 @@ void rollout_adopt(struct world *w, struct node *n, struct version *v, uint64_t 
 
 /* instance.c */
 bool instance_serves(const struct instance *i);
-/** True if it is unhealthy or outdated. */
+/** True if it is unhealthy, or has an old revision or JDK. */
 bool instance_is_flawed(const struct instance *i);
 /** Its health check fails for @us. */
 void instance_sicken(struct world *w, struct instance *i, uint64_t us);

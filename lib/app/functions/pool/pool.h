@@ -4,7 +4,7 @@
 
 /*
  * The instances of one worker, and the calls that wait for them (W2, W3, W8, W9, W14,
- * W15, W20, W25). This is a core: it has no I/O and no clock.
+ * W15, W20, W25, W34). This is a core: it has no I/O and no clock.
  *
  * The caller reports an event, and then takes actions from jsl_pool_next() until there is
  * none. It may report further events between two actions. At jsl_pool_deadline() it calls
@@ -108,7 +108,7 @@ enum jsl_pool_stop {
 	JSL_POOL_STOP_IDLE,
 	JSL_POOL_STOP_EVICTED,	 /* for memory */
 	JSL_POOL_STOP_DISPLACED, /* for the limit of its key */
-	JSL_POOL_STOP_REPLACED,	 /* by a new version or revision */
+	JSL_POOL_STOP_REPLACED,	 /* by a new version, revision or JDK */
 	JSL_POOL_STOP_DELETED,
 	JSL_POOL_STOP_SURPLUS,	 /* above the worker's part */
 	JSL_POOL_STOP_DRAINED,	 /* after jsl_pool_draining() */
@@ -191,7 +191,7 @@ enum jsl_pool_instance_state {
 struct jsl_pool_instance_info {
 	enum jsl_pool_instance_state state;
 	uint64_t revision;
-	bool outdated;	  /* its version has a newer revision */
+	bool outdated;	  /* its version has a newer revision, or its JDK was replaced */
 	uint32_t running; /* calls that have a place */
 	uint32_t streams; /* calls with a stream, with or without a place */
 	uint64_t calls;	  /* that have ended */
@@ -377,6 +377,8 @@ void jsl_pool_draining(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_inst
 void jsl_pool_set_healthy(struct jsl_pool *p, struct jsl_pool_instance *i, bool healthy);
 /** @i still takes calls, but needs a successor (W15). */
 void jsl_pool_degraded(struct jsl_pool *p, struct jsl_pool_instance *i);
+/** The JDK of @i has been replaced (W34). Report this once. */
+void jsl_pool_outdate(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i);
 /** A heap dump or a profile of @i begins or ends. Meanwhile it is not idle (W33). */
 void jsl_pool_set_inspected(struct jsl_pool *p, uint64_t now_us,
 			    struct jsl_pool_instance *i, bool is_inspected);

@@ -68,9 +68,10 @@ static const char *remedy_for_start(const struct diagnosis_facts *f)
 
 static void report_failed_start(struct diagnosis *d, const struct diagnosis_facts *f)
 {
-	const char *effect = f->pool.outdated > 0 ? " Old instances still serve with the "
-						    "previous environment variables."
-						  : "";
+	const char *effect = f->pool.outdated > 0
+				     ? " Old instances still serve with the "
+				       "previous environment variables or JDK."
+				     : "";
 
 	report(d, f->endpoint, JSL_FUNCTION_PROBLEM(CANNOT_START),
 	       "cannot start on worker %" PRIu64

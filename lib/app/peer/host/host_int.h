@@ -96,7 +96,7 @@ struct host_instance {
 	struct jsl_logs_tail held;
 	uint64_t id, started_us;
 	uint64_t capture_id; /* of the request for its heap dump or profile, or 0 */
-	bool ready, health_path_fails, is_out_of_memory, is_cut;
+	bool ready, health_path_fails, is_out_of_memory, is_cut, has_old_jdk;
 	struct host_sleep sleep;
 	struct host_volume volume;
 	struct transcript transcript; /* while it is a candidate */
@@ -278,7 +278,7 @@ void host__cut(const struct jsl_pool_action *a);
 void host__stop(const struct jsl_pool_action *a);
 /** The JVM of @i has ended for @why. This frees @i; the caller takes the actions. */
 void host__end(struct host_instance *i, uint64_t now_us, const struct jsl_result *why);
-/** Tell the pool the memory and the CPU time of each instance. */
+/** Tell the pool the memory and the CPU time of each instance, and of an old JDK. */
 void host__measure(struct host *h, uint64_t now_us);
 void host__free_instances(struct host *h);
 

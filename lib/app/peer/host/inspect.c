@@ -290,6 +290,9 @@ static const char *capture_error(const struct jsl_capture *result)
 	case -ESHUTDOWN:
 		return "it is stopping or has stopped; the function's log says why";
 	case -EBUSY: return "another heap dump or profile of it is running; try again";
+	case -ESTALE:
+		return "its JDK has been updated, so a profile could crash it; try again "
+		       "when the instance has been replaced";
 	case -EUSERS:
 		return "too many heap dumps and profiles are in progress; try again";
 	case -ENOSPC: return "the worker's disk has too little free space for the file";

@@ -40,7 +40,11 @@ static const char *const stop_texts[JSL_POOL_STOP_END] = {
 
 static const char *stop_text(const struct host_instance *i, enum jsl_pool_stop stop)
 {
-	return i->volume.why[0] != '\0' ? i->volume.why : stop_texts[stop];
+	if (i->volume.why[0] != '\0')
+		return i->volume.why;
+	if (stop == JSL_POOL_STOP_REPLACED && i->has_old_jdk)
+		return "its JDK has been updated";
+	return stop_texts[stop];
 }
 
 /* ---- candidates (W14) ---- */
@@ -114,10 +118,20 @@ static void measure(const struct host_instance *i, uint64_t now_us)
 				  jsl_max(bytes, i->host->least_bytes));
 }
 
+static void check_jdk(struct host_instance *i, uint64_t now_us)
+{
+	if (i->has_old_jdk || !jsl_instance_is_outdated(i->jvm))
+		return;
+	i->has_old_jdk = true;
+	jsl_pool_outdate(i->host->pool, now_us, i->pooled);
+}
+
 void host__measure(struct host *h, uint64_t now_us)
 {
-	jsl_list_foreach (it, &h->instances)
+	jsl_list_foreach (it, &h->instances) {
 		measure(host_instance_of(it), now_us);
+		check_jdk(host_instance_of(it), now_us);
+	}
 }
 
 /* ---- sleeps (W25) ---- */

@@ -161,6 +161,11 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 		    bool unable)
 {
 	struct jsl_pool_version *v = i->version;
+	const struct jsl_pool_memo memo = {.number = v->settings.number,
+					   .peak_bytes = v->peak_bytes,
+					   .start_work_us = v->start_work_us,
+					   .asleep = v->restore.was_asleep};
+	bool was_renewed = i->is_renewed && i->stop == JSL_POOL_STOP_REPLACED;
 
 	assert(!pool_is_busy(i));
 	jsl_pool__charge(now_us, i);
@@ -182,5 +187,7 @@ void jsl_pool_ended(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instanc
 	jsl_list_remove(&i->closing);
 	free(i);
 	jsl_pool__recount(p, v);
+	if (was_renewed && JSL_RULE(W34_RESTORE)) /* unless it has a successor */
+		jsl_pool_restore(p, now_us, &memo);
 	pool_plan_at(p, 0);
 }

@@ -72,7 +72,8 @@ struct jsl_pool_instance_info jsl_pool_instance_info(const struct jsl_pool_insta
 	return (struct jsl_pool_instance_info){
 		.state = state_of(i),
 		.revision = i->revision,
-		.outdated = i->revision < jsl_max(v->revision, v->settings.revision),
+		.outdated = i->has_old_jdk ||
+			    i->revision < jsl_max(v->revision, v->settings.revision),
 		.running = i->running,
 		.streams = i->streams,
 		.calls = i->calls,

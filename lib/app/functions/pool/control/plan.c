@@ -16,6 +16,7 @@ void jsl_pool__plan(struct jsl_pool *p, uint64_t now_us)
 	p->plan_us = UINT64_MAX;
 	jsl_map_foreach (it, &p->versions)
 		jsl_pool__forward(p, now_us, pool_version_of(it));
+	jsl_pool__review_renewals(p, now_us);
 	jsl_pool__review_sleepers(p, now_us);
 	jsl_map_foreach (it, &p->versions) {
 		struct jsl_pool_version *v = pool_version_of(it);

@@ -20,7 +20,7 @@ static bool is_up_to_date(const struct jsl_pool_instance *i)
 {
 	const struct jsl_version_settings *s = &i->version->settings;
 
-	return s->hibernate && i->revision >= s->revision;
+	return s->hibernate && i->revision >= s->revision && !i->is_renewed;
 }
 
 /* True if @i may hibernate as soon as it is idle. */

@@ -32,6 +32,10 @@ void jsl_pool__review_upkeep(struct jsl_pool *p, uint64_t now_us,
 bool jsl_pool__next_upkeep(struct jsl_pool *p, uint64_t now_us,
 			   struct jsl_pool_action *ret);
 
+/* renewal.c */
+/** Give the next versions whose instances have an old JDK their turns. */
+void jsl_pool__review_renewals(struct jsl_pool *p, uint64_t now_us);
+
 /* successors.c */
 bool jsl_pool__needs_successor(const struct jsl_pool_version *v);
 /** The successor @i is about to serve. */
@@ -41,6 +45,9 @@ void jsl_pool__take_over(struct jsl_pool *p, uint64_t now_us,
 bool jsl_pool__stop_first(struct jsl_pool *p, struct jsl_pool_version *v);
 
 /* volumes.c */
+/** Retire @i, and close its streams soon, because calls wait until it has stopped. */
+void jsl_pool__yield(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
+		     enum jsl_pool_stop why);
 /** If @v has a volume and is not the version that may use it, pass its calls on. */
 void jsl_pool__forward(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_version *v);
 /** True if @v gets the calls of a replaced version that the pool still has. */

@@ -102,10 +102,9 @@ static struct jsl_pool_instance *find_worst(const struct jsl_pool_version *v)
 
 static void retire_replaced(struct jsl_pool *p, struct jsl_pool_instance *i)
 {
-	bool is_outdated = i->revision < i->version->revision;
-
 	jsl_pool__retire(p, i,
-			 is_outdated ? JSL_POOL_STOP_REPLACED : JSL_POOL_STOP_UNHEALTHY);
+			 pool_is_outdated(i) ? JSL_POOL_STOP_REPLACED
+					     : JSL_POOL_STOP_UNHEALTHY);
 }
 
 void jsl_pool__take_over(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i)
@@ -128,7 +127,7 @@ bool jsl_pool__stop_first(struct jsl_pool *p, struct jsl_pool_version *v)
 
 	if (pool_count(v, POOL_STARTING | POOL_LEAVING) > 0)
 		return false;
-	if (!i->degraded && i->revision == v->revision && pool_healthy(v) == 0 &&
+	if (!i->degraded && !pool_is_outdated(i) && pool_healthy(v) == 0 &&
 	    JSL_RULE(W15_STAY))
 		return false;
 	retire_replaced(p, i);

@@ -39,12 +39,18 @@ void jsl_pool_admit(struct jsl_pool *p, struct jsl_pool_instance *i)
 	pool_plan_at(p, 0);
 }
 
+void jsl_pool__yield(struct jsl_pool *p, uint64_t now_us, struct jsl_pool_instance *i,
+		     enum jsl_pool_stop why)
+{
+	jsl_pool__retire(p, i, why);
+	jsl_pool__set_deadline(i, now_us + jsl_min(p->opts.drain_us, YIELD_US),
+			       JSL_POOL_CUT_VOLUME);
+}
+
 void jsl_pool_yield_volume(struct jsl_pool *p, uint64_t now_us,
 			   struct jsl_pool_instance *i)
 {
-	jsl_pool__retire(p, i, JSL_POOL_STOP_VOLUME);
-	jsl_pool__set_deadline(i, now_us + jsl_min(p->opts.drain_us, YIELD_US),
-			       JSL_POOL_CUT_VOLUME);
+	jsl_pool__yield(p, now_us, i, JSL_POOL_STOP_VOLUME);
 	pool_plan_at(p, 0);
 }
 

@@ -117,6 +117,7 @@ struct jsl_pool_instance {
 	bool measured; /* `bytes` is no longer the reservation of its start */
 	bool is_inspected;
 	bool unhealthy, has_recovered, degraded;
+	bool has_old_jdk, is_renewed; /* W34: the latter from its turn on */
 	bool is_held;	  /* W15: it stays beyond its idle time, and gets no successor */
 	bool is_withheld; /* see jsl_pool_mounted() */
 	uint32_t running; /* calls that have a slot */
@@ -229,6 +230,7 @@ struct jsl_pool_version {
 
 	struct pool_start next_start;
 	struct pool_restore restore;
+	bool is_renewing; /* W34: it has a turn */
 	/* By the last plan: why no further instance comes, or 0 if one does. */
 	enum jsl_pool_rejection obstacle;
 
@@ -250,6 +252,7 @@ struct jsl_pool {
 	uint64_t plan_us;
 	uint32_t restore_turns;
 	uint64_t restore_end_us;
+	uint64_t renewal_us; /* W34: no turn begins before */
 
 	/* W25: the recent wakes that had to wait for memory, as of the last one. */
 	uint32_t late_wakes;
@@ -385,13 +388,18 @@ static inline uint32_t pool_healthy(const struct jsl_pool_version *v)
 	return v->in_condition[POOL_GOOD] + v->in_condition[POOL_OUTDATED];
 }
 
+static inline bool pool_is_outdated(const struct jsl_pool_instance *i)
+{
+	return i->revision < i->version->revision || i->is_renewed;
+}
+
 static inline enum pool_condition pool_condition_of(const struct jsl_pool_instance *i)
 {
 	if (i->unhealthy)
 		return POOL_UNHEALTHY;
 	if (i->degraded)
 		return POOL_DEGRADED;
-	return i->revision < i->version->revision ? POOL_OUTDATED : POOL_GOOD;
+	return pool_is_outdated(i) ? POOL_OUTDATED : POOL_GOOD;
 }
 
 static inline bool pool_is_busy(const struct jsl_pool_instance *i)
