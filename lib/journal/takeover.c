@@ -385,22 +385,22 @@ static void fetch(struct jsl_journal *j)
 	}
 }
 
+/* After a failure the link closes, and the next begin_fetch() gives up (L43). */
 int jsl_journal__fetch_receive(struct jsl_journal *j, const struct jsl_journal_message *m)
 {
-	bool is_part = m->kind == JSL_JOURNAL_SNAPSHOT;
 	int r;
 
-	/* The source has trimmed its log since its STATE, or that named no base. */
-	if (is_part && m->offset == 0 && !may_fetch_snapshot(j)) {
-		give_up(j);
-		return 0;
-	}
 	j->takeover.stalled_us = j->now_us + STALL_US;
-	r = is_part ? jsl_journal__transfer_receive(j, m)
-		    : jsl_journal__entries_receive(j, m);
-	if ((r == -ENOMEM || (r < 0 && is_part)) && JSL_RULE(L42_FAILED))
-		give_up(j);
-	return r;
+	if (m->kind == JSL_JOURNAL_ENTRIES) {
+		r = jsl_journal__entries_receive(j, m);
+		if (r == -ENOMEM)
+			jsl_journal__transfer_failed(j);
+		return r;
+	}
+	if (m->offset != 0 || may_fetch_snapshot(j))
+		return jsl_journal__transfer_receive(j, m);
+	give_up(j); /* the source has trimmed its log, or its STATE named no base */
+	return 0;
 }
 
 void jsl_journal__takeover_advance(struct jsl_journal *j)

@@ -172,7 +172,7 @@ void jsl_node__snapshot_refused(struct jsl_node *n, const struct jsl_journal_mes
 {
 	char why[JSL_NODE_ERRMSG_MAX];
 
-	snprintf(why, sizeof(why), "%s", jsl_strerror(err));
+	snprintf(why, sizeof(why), "%s. It is requested again", jsl_strerror(err));
 	if (err == -EFBIG)
 		snprintf(why, sizeof(why),
 			 "it is above the limit state_max_mb = %" PRIu64
@@ -181,8 +181,7 @@ void jsl_node__snapshot_refused(struct jsl_node *n, const struct jsl_journal_mes
 	jsl_log_write(&n->log,
 		      jsl_node__limit_level(n, JSL_NODE_LOG_SNAPSHOT, JSL_LOG_WARN),
 		      "journal",
-		      "cannot take a snapshot of %" PRIu64 " bytes from %" PRIu64
-		      ": %s. It is requested again",
+		      "cannot take a snapshot of %" PRIu64 " bytes from %" PRIu64 ": %s",
 		      m->size, m->from, why);
 }
 
