@@ -21,6 +21,7 @@
 #include "app/store/model/sizes.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/log.h"
 
 #define FILL_BYTES (1u << 20) /* of a snapshot, in one pass of the loop */
 
@@ -288,6 +289,12 @@ static void log_run(void *arg, const struct jsl_store_logged_run *run)
 	host_log_run(((struct peer_store *)arg)->host, run);
 }
 
+static void warn(void *arg, const char *text)
+{
+	jsl_log_write(&((struct peer_store *)arg)->owner->log, JSL_LOG_WARN, "node", "%s",
+		      text);
+}
+
 static struct jsl_files_bounds file_bounds(const struct jsl_conf *conf)
 {
 	return (struct jsl_files_bounds){.file_bytes = (uint64_t)conf->jobs.file_mb << 20,
@@ -301,7 +308,7 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 	static const struct jsl_store_io io = {
 		append,		ask,	   tell,       claim,	 queue,
 		queue_stats,	output,	   use_format, lease_ms, has_worker,
-		approve_change, add_hosts, log_run};
+		approve_change, add_hosts, log_run,    warn};
 	struct jsl_store_opts opts = {.io = &io,
 				      .arg = p,
 				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,
