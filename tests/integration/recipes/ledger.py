@@ -28,6 +28,19 @@ APPLICATION_SETTINGS: dict[str, object] = {
     "limits": {"disk_mb": 64}, "max_body_mb": 10, "services": ["shop"], "stream": True}
 PROTECTED_SETTINGS: dict[str, object] = {
     "access": "public", "access_log": True, "schedule": "0 0 29 2 *", "time_zone": "Europe/Berlin"}
+SERVICE_CODE = """public class S {
+    public static void main(String[] args) throws Exception {
+        for (int port : new int[] {8080, 9000}) {
+            var server = com.sun.net.httpserver.HttpServer.create(
+                new java.net.InetSocketAddress(port), 0);
+            server.createContext("/", x -> x.sendResponseHeaders(204, -1));
+            server.start();
+        }
+    }
+}"""
+SERVICE_SETTINGS: dict[str, object] = {
+    "background": True, "server": True, "port": 8080, "health_path": "/", "health_port": 9000,
+    "loopback_clients": True}
 
 
 class Gateway(Client):
@@ -106,9 +119,10 @@ class Ledger:
             name: stored[name] for name in ("kind", "created", "request", *HANDLER_SETTINGS)}
 
     def add_application(self, gateway: Gateway) -> None:
-        """Stores fields of store format 3, and lets a function print. This needs a real JDK."""
+        """Stores fields of store format 3 and 4, and lets a function print. This needs a real JDK."""
         objects: dict[str, dict[str, object]] = {
-            "/keys/host": {"hosting": True, "domains": ["*.test"], "sleeping": 5, "streams": 6},
+            "/keys/host": {"hosting": True, "domains": ["*.test"], "sleeping": 5, "streams": 6,
+                           "volumes_mb": 700},
             "/keys/student": {"submit_only": True},
             "/functions/shop": {"source": HANDLER_CODE, "owner": "host"} | APPLICATION_SETTINGS,
             "/functions/exam": {"cases": [{"expected": "runs"}], "statement": "Print a word.",
@@ -125,11 +139,20 @@ class Ledger:
         path = "/functions/club"
         gateway.store("PUT", path, {"source": HANDLER_CODE, "env": {"A": "b"}, "plain_env": ["A"]}
                       | PROTECTED_SETTINGS)
-        self.passwords["club"] = secrets.token_hex(8)
+        self.passwords["club"] = secrets.token_hex(8) + "cafe\u0301"  # not in Unicode's NFC
         gateway.store("PUT", path + "/password", {"password": self.passwords["club"]})
         stored = gateway.get(path)
         self.answers[path] = {
             name: stored[name] for name in ("has_password", "request", *PROTECTED_SETTINGS)}
+        gateway.with_password(self.passwords["club"]).retry("GET", "/fn/club/first-visit")
+
+    def add_service(self, gateway: Gateway) -> None:
+        """Stores a background service that is a server too. This needs a real JDK."""
+        path = "/functions/service"
+        gateway.store("PUT", path, {"source": SERVICE_CODE} | SERVICE_SETTINGS)
+        stored = gateway.get(path)
+        self.answers[path] = {
+            name: stored[name] for name in ("request", *SERVICE_SETTINGS) if name in stored}
 
     def add_key(self, gateway: Gateway) -> str:
         def made() -> bool:  # A repeated request finds the key, and gets no secret.

@@ -3,8 +3,8 @@
 
 stored/VERSION.tar.xz has the data directories of a cluster of that version, its configuration, and
 a ledger of their contents. From 0.3.0 on it also has a backup, and from 0.4.0 on function logs, a
-saved login and a project. From 0.5.0 on it has a volume with snapshots. The scenario `keep` makes
-that file; see doc/internals/releasing.md.
+saved login and a project. From 0.5.0 on it has volumes with snapshots and an export, an access log
+and a background service. The scenario `keep` makes that file; see doc/internals/releasing.md.
 """
 
 import copy
@@ -17,10 +17,11 @@ import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from typing import Any
 
 import stored_volume
 from backups import restore_at
-from fixture import BIN, SOURCE, expect, release_programs, wait_for
+from fixture import BIN, SOURCE, expect, release_programs, same, wait_for
 from ledger import Ledger
 from machines import GATEWAY, PEER
 from scenario import GATEWAY_SECTION, Scenario, orders, scenario
@@ -28,8 +29,10 @@ from scenario import GATEWAY_SECTION, Scenario, orders, scenario
 STORED = SOURCE / "tests/integration/recipes/stored"
 BACKUP = "10.0.0.99/root/jsl.backup"  # where the recipe "Make a backup" leaves it
 LOGS = "*/var/lib/jsl/function-logs-*"
+INSTANCES = "*/var/lib/jsl/instances-*"  # the functions that a worker starts again
 VOLUMES = "*/var/lib/jsl/volumes"
 PROJECT = "10.0.0.99/root/project"
+EXPORT = "10.0.0.99/root/diary.tar.zst"
 IN_PROJECT = """unset JSL_GATEWAY JSL_TOKEN_FILE
 mkdir -p root/project; cd root/project; export JSL_CONFIG_DIR="$PWD/.logins"
 """
@@ -101,12 +104,26 @@ def epoch(s: Scenario, voter: str) -> int:
     return int(s.metric(s.peer(voter), "jsl_leader_epoch") or 0)
 
 
+def wait_for_log(s: Scenario, function: str, text: str) -> None:
+    wait_for(f"the log of {function}",
+             lambda: s.gateway.try_send("GET", f"/functions/{function}/logs").text,
+             lambda log: text in log)
+
+
+def wait_for_log_on_disk(s: Scenario, function: str, text: str) -> None:
+    wait_for(f"the log of {function} on disk", lambda: any(
+        text in path.read_text() for path in s.top.glob(f"{LOGS}/{function}.*/*.jsonl")))
+
+
 def use_log_and_project(s: Scenario) -> None:
-    wait_for("the function's log", lambda: s.gateway.try_send("GET", "/functions/shop/logs").text,
-             lambda log: "a line of the log" in log)
+    wait_for_log(s, "shop", "a line of the log")
     s.gateway.retry("DELETE", "/functions/project")
     s.admin.run("jsl-client deploy", IN_PROJECT)
-    expect(s.gateway.get("/functions/project")["concurrency"] == 5, "jsl.json has lost a setting")
+    written = json.loads((s.top / PROJECT / "jsl.json").read_text())
+    deployed = s.gateway.get("/functions/project")
+    same("the project's concurrency", 5, deployed["concurrency"])
+    for name in written.keys() & {"access_log", "schedule", "time_zone"}:
+        same(f"the project's {name}", written[name], deployed[name])
 
 
 @scenario(version=RELEASED)
@@ -115,7 +132,6 @@ def stored(s: Scenario, version: str) -> None:
     subprocess.run(["tar", "-xf", STORED / f"{version}.tar.xz"], cwd=s.top, check=True)
     facts = json.loads((s.top / "facts.json").read_text())
     voters, s.ledger = facts["voters"], Ledger(**copy.deepcopy(facts["ledger"]))
-    has_volume = any(s.top.glob(VOLUMES))
     if has_project := (s.top / PROJECT).exists():
         s.use_real_jdk()
     s.set_up([*s.nodes(voters + "G"), s.admin], facts["configuration"])
@@ -123,13 +139,16 @@ def stored(s: Scenario, version: str) -> None:
     for machine in s.peers(voters):
         machine.start()
     s.front.start(GATEWAY)
-    wait_for("a leader", lambda: epoch(s, voters[0]))
-    expect(epoch(s, voters[0]) > facts["epoch"], f"the epoch was {facts['epoch']} before")
+    first_epoch = wait_for("a leader", lambda: epoch(s, voters[0]))
+    expect(first_epoch > facts["epoch"], f"the epoch was {facts['epoch']}, and is {first_epoch}")
     s.check(voters)
     if has_project:
         use_log_and_project(s)
-    if has_volume:
-        stored_volume.check(s.gateway)
+    if "snapshots" in facts:
+        wait_for_log(s, "club", "GET /fn/club/first-visit 204")
+        wait_for("the background service",
+                 lambda: list(s.gateway.get("/functions/service/instances")["instances"]))
+        stored_volume.check(s.gateway, s.top / EXPORT, facts["snapshots"])
     s.check_after_power_cut(s.peers(voters))
     if (s.top / BACKUP).exists():
         s.ledger = Ledger(**facts["ledger"])
@@ -137,7 +156,8 @@ def stored(s: Scenario, version: str) -> None:
         restore_at(s, voters)
 
 
-def fill_and_back_up(s: Scenario, voters: str) -> None:
+def fill_and_back_up(s: Scenario, voters: str) -> list[dict[str, Any]]:
+    """Returns the snapshots of the volume."""
     s.use_real_jdk()
     use_for_long(s)
     s.ledger.run_job(s.gateway)
@@ -145,15 +165,18 @@ def fill_and_back_up(s: Scenario, voters: str) -> None:
     s.ledger.add_handler(s.gateway)
     s.ledger.add_application(s.gateway)
     s.ledger.add_protected(s.gateway)
-    stored_volume.fill(s.gateway)
-    s.admin.run(f"""jsl-client init project --concurrency 5 --memory-mb 128 --hibernate
+    s.ledger.add_service(s.gateway)
+    snapshots = stored_volume.fill(s.gateway, s.top / EXPORT)
+    s.admin.run(f"""jsl-client init project --concurrency 5 --memory-mb 128 --hibernate \\
+            --access-log --schedule '0 0 29 2 *' --time-zone Asia/Kolkata
         jsl-client login kept {s.gateway.url()} <../../etc/jsl/token""", IN_PROJECT)
     use_log_and_project(s)
-    wait_for("the log on disk", lambda: any("a line of the log" in path.read_text()
-                                            for path in s.top.glob(f"{LOGS}/shop.*/*.jsonl")))
+    wait_for_log_on_disk(s, "shop", "a line of the log")
+    wait_for_log_on_disk(s, "club", "first-visit")
     s.check(voters)
     s.follow({}, "Make a backup")
     s.wait_for_copies(voters)
+    return snapshots
 
 
 @scenario()
@@ -164,13 +187,14 @@ def keep(s: Scenario) -> None:
     expect(not target.exists(), f"{target} exists, and must never change")
     expect(os.getuid() == 0, "run this as root, so that the volume belongs to the user of the jobs")
     voters = "124"
-    fill_and_back_up(s, voters)
+    snapshots = fill_and_back_up(s, voters)
     facts = {"voters": voters, "epoch": epoch(s, "1"), "ledger": dataclasses.asdict(s.ledger),
-             "configuration": s.peer(1).config.read_text().replace(s.runner, "")}
+             "configuration": s.peer(1).config.read_text().replace(s.runner, ""),
+             "snapshots": snapshots}
     s.end()
     (s.top / "facts.json").write_text(json.dumps(facts, indent=1))
     directories = [machine.data.relative_to(s.top) for machine in s.peers(voters)]
-    directories += [path.relative_to(s.top) for pattern in (PROJECT, LOGS, VOLUMES)
+    directories += [path.relative_to(s.top) for pattern in (PROJECT, EXPORT, LOGS, INSTANCES, VOLUMES)
                     for path in s.top.glob(pattern)]
     for journal in s.top.glob("*/var/lib/jsl/peer-*/journal-*"):
         subprocess.run(["fallocate", "--dig-holes", journal], check=True)
