@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: ci plain
-# test-needs: git
+# test-needs: git restic
 """The features of the previous release keep working at each stage of an upgrade, in both orders.
 
 A feature adds its functions to FUNCTIONS, and a check to use_features(). upgrade.sh upgrades
@@ -12,7 +12,7 @@ import unittest
 from pathlib import Path
 from typing import Any
 
-from fixture import BIN, Cluster, Node, read_events, release_programs, wait_for
+from fixture import BIN, Cluster, Node, Response, read_events, release_programs, wait_for
 from fixture.sleep import instances
 from fixture.streams import SERVER, WebSocket, checksum, pattern
 
@@ -26,6 +26,22 @@ COUNTER = """public class Counter {
     int calls;
     public int handle() { System.out.println("call " + ++calls); return calls; }
 }"""
+DIARY = """import java.nio.file.*;
+public class Diary implements com.sun.net.httpserver.HttpHandler {
+    static final Path FILE = Path.of("/data/text");
+    public static void main(String[] args) throws Exception { Files.writeString(FILE, args[0]); }
+    public void handle(com.sun.net.httpserver.HttpExchange x) throws java.io.IOException {
+        if (x.getRequestMethod().equals("PUT"))
+            Files.write(FILE, x.getRequestBody().readAllBytes());
+        x.sendResponseHeaders(200, Files.size(FILE));
+        Files.copy(FILE, x.getResponseBody());
+        x.close();
+    }
+}"""
+SERVICE = """public class Service {
+    public static void main(String[] args) throws Exception { Thread.sleep(Long.MAX_VALUE); }
+}"""
+PASSWORD = "cafe\u0301 au lait"  # not in Unicode's NFC
 FUNCTIONS: dict[str, dict[str, Any]] = {
     "shop": handler("api/Surroundings.java") | {
         "domains": ["shop.test"], "jvm_options": ["-Dstage=old"], "limits": {"disk_mb": 64}},
@@ -33,6 +49,9 @@ FUNCTIONS: dict[str, dict[str, Any]] = {
     "streams": SERVER | {"stream": True, "max_body_mb": 10},
     "counter": {"source": COUNTER, "handler": "Counter::handle", "hibernate": True, "idle_ms": 1000,
                 "max_instances": 1},
+    "diary": {"source": DIARY, "handler": "Diary", "volume": "/data", "volume_mb": 8,
+              "access": "public", "access_log": True},
+    "service": {"source": SERVICE, "background": True},
 }
 LARGE = pattern(9 << 20)
 
@@ -44,6 +63,42 @@ class Upgrade(unittest.TestCase):
         for name, fields in FUNCTIONS.items():
             self.api.ok("PUT", f"/functions/{name}", fields)
         self.stage = "old"
+        self.api.ok("PUT", "/functions/diary/password", {"password": PASSWORD})
+        self.api.ok("PUT", "/fn/diary/", self.stage)
+        self.snapshot = self.send_to_volume("POST", "/volumes/diary/snapshots").json["snapshot"]
+
+    def send_to_volume(self, method: str, path: str, body: object = None) -> Response:
+        wait_for("the volume", lambda: self.api.retry("GET", "/volumes/diary").json,
+                 lambda volume: volume["state"] == "ready")
+        return self.api.ok(method, path, body)
+
+    def diary(self) -> str:
+        return self.api.with_password(PASSWORD).retry("GET", f"/fn/diary/{self.stage}").text
+
+    def check_volume(self) -> None:
+        """The data is from the previous stage."""
+        self.assertEqual(self.diary(), self.stage)
+        if any(node.programs != BIN for node in self.cluster.nodes):
+            self.check_volume_operations()
+
+    def check_volume_operations(self) -> None:
+        self.send_to_volume("POST", "/functions/diary/exec", {"main": "Diary", "args": ["command"]})
+        export = self.send_to_volume("GET", "/volumes/diary/export?compression=zstd").data
+        self.send_to_volume("POST", "/volumes/diary/restore", {"snapshot": self.snapshot["id"]})
+        self.assertEqual(self.diary(), self.stage)
+        self.send_to_volume("PUT", "/volumes/diary/import", export)
+        self.assertEqual(self.diary(), "command")
+
+    def check_visitors(self) -> None:
+        self.api.with_token("").expect(401, "GET", f"/fn/diary/{self.stage}")
+        wait_for("the access log", lambda: self.api.ok("GET", "/functions/diary/logs").text,
+                 lambda log: f"GET /fn/diary/{self.stage} 401" in log)
+
+    def check_service_and_time_zone(self) -> None:
+        wait_for("the background service", lambda: instances(self.cluster, "service"))
+        function = self.api.ok("PATCH", "/functions/caller", {
+            "schedule": "30 4 29 feb *", "time_zone": "Asia/Kathmandu"}).json
+        self.assertIn("02-28T22:45", function["next_run"])
 
     def check_application(self) -> None:
         wanted = f"disk=64 stage={self.stage}"
@@ -78,21 +133,16 @@ class Upgrade(unittest.TestCase):
         stranger = self.cluster.gateway.client.with_new_key(stage, hosting=True)
         stranger.expect(403, "DELETE", "/functions/shop")
 
-    def check_new_field(self, field: str, value: object) -> None:
-        response = self.api.send("PATCH", "/functions/shop", {field: value, "force": True})
-        is_upgraded = all(node.programs == BIN for node in self.cluster.nodes)
-        self.assertEqual(is_upgraded, response.status < 300, response.text)
-        if not is_upgraded:
-            self.assertIn(field, response.text)
-
     def use_features(self, stage: str) -> None:
         self.check_application()
+        self.check_volume()
         self.check_release(stage)
         self.check_streams()
         self.check_hibernation_and_log()
         self.check_owner(stage)
-        self.check_new_field("plain_env", ["A"])
-        self.check_new_field("volume", "/data")
+        self.check_visitors()
+        self.check_service_and_time_zone()
+        self.api.ok("PUT", "/fn/diary/", stage)
 
     def upgrade(self, *nodes: Node) -> None:
         for node in nodes:

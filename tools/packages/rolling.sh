@@ -160,6 +160,7 @@ upgrade_under_load 1 2
 upgrade_under_load 2 1
 upgrade_under_load 3 1
 client finish_load
+client check_diary
 client check_contents
 client check_changes
 

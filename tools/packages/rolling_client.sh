@@ -28,7 +28,7 @@ jsl() { timeout 120 jsl-client -g "$(cat gateway)" "$@"; }
 is_healthy() {
 	local report
 	report=$(jsl health 2>&1) || :
-	! grep -Ev '^(ok|degraded|timing_stretched)\b' <<<"$report"
+	! grep -Ev '^(ok|degraded|timing_stretched|warning)\b' <<<"$report"
 }
 
 # java_program NAME EXPRESSION: writes a program that prints the expression for its input n.
@@ -104,6 +104,35 @@ check_project() {
 	echo "$(jsl-client --version) uses the login, the project and the log"
 }
 
+# The function has a volume and a password. Each call appends its input, and returns the text.
+create_diary() {
+	cat >Diary.java <<'END'
+import java.nio.file.*;
+
+public class Diary implements com.sun.net.httpserver.HttpHandler {
+	public void handle(com.sun.net.httpserver.HttpExchange exchange) throws java.io.IOException {
+		Path file = Files.write(Path.of("/data/text"), exchange.getRequestBody().readAllBytes(),
+			StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+		exchange.sendResponseHeaders(200, 0);
+		Files.copy(file, exchange.getResponseBody());
+		exchange.close();
+	}
+}
+END
+	jsl deploy diary Diary.java --volume /data --volume-mb 8 --access public
+	echo "$PASSWORD" | jsl password diary
+	same "the new diary" old "$(write_diary old)"
+	jsl volume diary export diary.tar
+}
+
+write_diary() { curl -sS -m 60 -u "visitor:$PASSWORD" -d "$1" "$(cat gateway)/fn/diary/" 2>&1; }
+
+check_diary() {
+	same "the diary" old+new "$(write_diary +new)"
+	jsl volume diary import diary.tar --yes
+	same "the imported diary" old "$(write_diary '')"
+}
+
 fill() {
 	local n student
 	build_handler
@@ -123,6 +152,7 @@ fill() {
 	hand_in second Twice.java
 	echo 12 | jsl submit --function square >finished.job
 	create_project
+	create_diary
 	check_contents
 	jsl backup previous.backup
 }
@@ -207,7 +237,7 @@ finish_load() {
 }
 
 case ${1:-} in
-check_changes | check_contents | check_project | fill) "$@" ;;
+check_changes | check_contents | check_diary | check_project | fill) "$@" ;;
 finish_load | is_healthy | load | use | wait_for_load) "$@" ;;
 *) fail "no step '${1:-}'" ;;
 esac
