@@ -39,6 +39,9 @@ with a generated admin token, and enables a daily backup.
   --repository LOCATION    keep the snapshots of volumes in this remote
                            repository, such as s3:https://HOST/BUCKET
   --repository-env FILE    its credentials, as lines VAR=VALUE for restic
+  --repository-credentials DIR
+                           files that restic needs, such as .ssh/id_ed25519 and
+                           .ssh/known_hosts for sftp:USER@HOST:/DIR
   --repository-password FILE
                            its password (default: a generated one)
   --version, --help        print the version or this help
@@ -76,6 +79,11 @@ file_name() {
 	realpath -s -- "$1"
 }
 
+directory_name() {
+	[ -d "$1" ] || wrong_usage "'$1' is not a directory: give the directory with the files for restic"
+	realpath -- "$1"
+}
+
 # location TEXT: prints a remote location of restic. The error does not repeat it, because it may
 # contain a password.
 location() {
@@ -89,7 +97,7 @@ location() {
 
 parse_arguments() {
 	domain='' functions_domain='' functions_cert='' functions_key='' internal_ca=''
-	repository='' repository_env='' repository_password=''
+	repository='' repository_env='' repository_credentials='' repository_password=''
 	while [ $# -gt 0 ]; do
 		case $1 in
 		-h | --help) usage && exit ;;
@@ -119,6 +127,11 @@ parse_arguments() {
 		--repository-env)
 			shift
 			repository_env=$(file_name "${1:-}" 'the credentials')
+			;;
+		--repository-credentials=*) repository_credentials=$(directory_name "${1#*=}") ;;
+		--repository-credentials)
+			shift
+			repository_credentials=$(directory_name "${1:-}")
 			;;
 		--repository-password=*) repository_password=$(file_name "${1#*=}" 'the password') ;;
 		--repository-password)
@@ -233,11 +246,30 @@ draft_credential() {
 	install -o jsl -m 600 "${3:-$path}" "$drafts/$1"
 }
 
+# ssh refuses a key that others can read, and a configuration that belongs to another user.
+draft_credentials_dir() {
+	path=$(setting volumes credentials-dir)
+	set_setting volumes credentials-dir "\"${path:-$etc/jsl/snapshot-credentials}\""
+	cp -RL "$repository_credentials" "$drafts/credentials-dir"
+	chmod -R u+rX,go= "$drafts/credentials-dir"
+	chown -R jsl: "$drafts/credentials-dir"
+}
+
+check_ssh() {
+	setting volumes repository | grep -q '^sftp:' || return 0
+	command -v ssh >/dev/null || fail "ssh is missing: install the package openssh-client"
+	[ -n "$(setting volumes credentials-dir)" ] ||
+		wrong_usage "an SFTP repository needs --repository-credentials DIR, with the files" \
+			"DIR/.ssh/id_ed25519 and DIR/.ssh/known_hosts"
+}
+
 # A generated password is kept even after a refusal, because the check may have used it.
 draft_repository() {
-	[ -n "$repository$repository_env$repository_password" ] || return 0
+	[ -n "$repository$repository_env$repository_credentials$repository_password" ] || return 0
 	[ -z "$repository" ] || set_setting volumes repository "\"$repository\""
 	[ -n "$(setting volumes repository)" ] || wrong_usage "give --repository too"
+	[ -z "$repository_credentials" ] || draft_credentials_dir
+	check_ssh
 	[ -n "$repository_password$(setting volumes password-file)" ] ||
 		create_credential "$etc/jsl/snapshot-password"
 	draft_credential password-file "$etc/jsl/snapshot-password" "$repository_password"
@@ -251,8 +283,8 @@ check_repository() (
 	echo "Checking the repository..."
 	cp "$conf" "$drafts/check.conf"
 	conf=$drafts/check.conf
-	for key in password-file environment-file; do
-		[ ! -f "$drafts/$key" ] || set_setting volumes $key "\"$drafts/$key\""
+	for key in password-file environment-file credentials-dir; do
+		[ ! -e "$drafts/$key" ] || set_setting volumes $key "\"$drafts/$key\""
 	done
 	chown jsl "$conf"
 	chmod 600 "$conf" "$drafts/jsl.conf"
@@ -302,6 +334,11 @@ install_repository_credentials() {
 			echo "Wrote $path."
 		fi
 	done
+	path=$(setting volumes credentials-dir)
+	if [ -d "$drafts/credentials-dir" ] && ! diff -r "$drafts/credentials-dir" "$path" >/dev/null 2>&1; then
+		mv -T --backup=numbered "$drafts/credentials-dir" "$path"
+		echo "Wrote $path."
+	fi
 }
 
 # responds STATUS CURL_ARGUMENT...

@@ -78,6 +78,7 @@ setup_checks_the_repository() {
 		jsl-setup $domain --repository s3:$s3/jsl-snapshots --repository-env /tmp/wrong.env
 	[ "$(md5sum /etc/jsl/jsl.conf)" = "$before" ]
 	refuses 'needs a remote location' $domain --repository /srv
+	refuses 'is not a directory' $domain --repository-credentials /tmp/wrong.env
 	blocks sh 'Keep snapshots on another machine' | sed "s|https://s3.example.org|$s3|" |
 		as_user /home/ada | grep 'snapshot-password to a safe place'
 	echo another >/tmp/password
