@@ -108,7 +108,7 @@ const char *jsl_node__write_voters(const struct jsl_voter_list *l,
 }
 
 static int refuse_list(const struct jsl_node *n, const struct jsl_voter_list *old,
-		       const struct jsl_voter_list *new, bool move,
+		       const struct jsl_voter_list *new, bool may_move,
 		       const struct jsl_node_errmsg *to)
 {
 	const char *dir = jsl_io_record_dir(n->record);
@@ -123,17 +123,19 @@ static int refuse_list(const struct jsl_node *n, const struct jsl_voter_list *ol
 			"the list of voters that it had before: then its record names "
 			"them, and can be moved.",
 			dir, is);
-	if (move)
+	if (!may_move)
 		return jsl_node__refuse(
 			to, JSL_E_CONFIG,
 			"%s belongs to voters %s, and cannot move to %s in one step: a "
-			"second leader could start. Change fewer voters at a time.",
+			"second leader could start. Change fewer voters at a time, or "
+			"undo the change: a new peer needs vote = false at first.",
 			dir, was, is);
 	return jsl_node__refuse(
 		to, JSL_E_CONFIG,
 		"%s belongs to voters %s, but the configuration names %s. Stop all "
 		"voters, then start each once with --new-voters. Do not delete the "
-		"directory: a second leader could start.",
+		"directory: a second leader could start. If a new peer only lacks "
+		"vote = false, add that instead.",
 		dir, was, is);
 }
 
@@ -143,13 +145,14 @@ static int move_record(struct jsl_node *n, struct jsl_node_identity *who,
 		       const struct jsl_node_errmsg *to)
 {
 	uint64_t was[JSL_ELECTION_VOTERS_MAX], is[JSL_ELECTION_VOTERS_MAX];
+	bool may_move;
 	int r;
 
 	(void)ids_of(old, was);
 	(void)ids_of(&who->voters, is);
-	if (!move || old->n == 0 ||
-	    !jsl_election__may_move(was, old->n, is, who->voters.n))
-		return refuse_list(n, old, &who->voters, move, to);
+	may_move = old->n > 0 && jsl_election__may_move(was, old->n, is, who->voters.n);
+	if (!move || !may_move)
+		return refuse_list(n, old, &who->voters, may_move, to);
 	jsl_election__move_record(&who->record, is, who->voters.n,
 				  who->voters.config_hash);
 	r = jsl_io_record_save(n->record, &who->record);

@@ -168,3 +168,5 @@ refused 1 "data/peer-100 belongs to another cluster. $remedy" "$gateway" --confi
 	echo "peer 2 { address = \"127.0.0.1:$((port_base + 20))\" }"
 } >"$dir/two.conf"
 refused 1 "data/peer-1 belongs to voters 1, but the configuration names 1,2. Stop all voters" "$peer" --config "$dir/two.conf" --id 1 "${data[@]}"
+echo "peer 3 { address = \"127.0.0.1:$((port_base + 30))\" }" | cat "$dir/two.conf" - >"$dir/three.conf"
+refused 1 "cannot move to 1,2,3 in one step: .* a new peer needs vote = false" "$peer" --config "$dir/three.conf" --id 1 "${data[@]}"
