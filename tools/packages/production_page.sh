@@ -181,12 +181,13 @@ cluster_grows_to_three_voters() {
 }
 
 another_machine_takes_over() {
-	echo 'gateway 101 { address = "10.0.0.12:8100"  http = "127.0.0.1:8888" }' >>$conf
+	grep '^ *gateway 101 ' $here/production.md >>$conf
 	echo 'JSL_GATEWAY_ARGS="--id 101"' >/etc/default/jsl-gateway
 	echo 'JSL_PEER_ARGS="--id 2"' >/etc/default/jsl-peer
 	systemctl stop jsl-gateway peer2
 	jsl-setup $domain
 	application_works
+	echo 'jsl-client lead 3' | as_user $project
 }
 
 first_boot() {

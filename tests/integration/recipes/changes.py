@@ -1,14 +1,16 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The recipes of doc/operations/cluster.md that build and change a cluster."""
 
+import shutil
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from fixture import expect
+import stored_volume
+from fixture import expect, same
 from ledger import Gateway, Ledger, job_request
 from machines import GATEWAY, Machine
-from scenario import TOKEN, Scenario, orders, scenario
+from scenario import RECIPES_TESTED, TOKEN, Scenario, orders, scenario
 
 
 def start_as_installed(machine: Machine, ledger: Ledger) -> Gateway:
@@ -142,6 +144,51 @@ def grow(s: Scenario, order: str) -> None:
     for machine in s.peers(order):
         machine.start()
     s.check("123")
+
+
+def use_remote_repository(s: Scenario, machine: Machine) -> None:
+    (s.top / "repository").mkdir()
+    (s.top / "repository").chmod(0o777)
+    (machine.root / "etc/jsl/snapshot-password").touch(0o600)
+    (machine.root / "etc/jsl/snapshot-password").write_text("the password of the repository\n")
+    with machine.config.open("a") as config:
+        config.write(f'volumes {{ repository = "{s.top}/repository" '
+                     'password-file = "etc/jsl/snapshot-password" }\n')
+
+
+def move_diary(s: Scenario, worker: int) -> None:
+    stored_volume.wait_until_ready(s.gateway)
+    if s.gateway.get(stored_volume.VOLUME)["worker"] != worker:
+        s.admin.run(f"jsl-client volume diary move {worker}")
+
+
+RECIPES_TESTED.add("Restore the volumes of a lost machine")
+
+
+@scenario("Move the volumes off a machine")
+def volume_outlives_its_machines(s: Scenario) -> None:
+    """The cluster grows, machine 3 is lost and replaced, and then it is removed."""
+    s.use_real_jdk()
+    s.env.pop("JSL_GATEWAY")
+    use_remote_repository(s, s.peer(1))
+    s.gateway = start_as_installed(s.peer(1), s.ledger)
+    s.follow({"On the first machine": [s.peer(1)], "On each machine": s.peers("123"),
+              "On each new machine": s.peers("23")}, "Grow from one voter")
+    s.take_token(s.peer(1))
+    s.gateway.store("PUT", stored_volume.FUNCTION, stored_volume.SETTINGS)
+    move_diary(s, 3)
+    stored_volume.write(s.gateway, "saved")
+    s.admin.run("jsl-client volume diary snapshot")
+    s.peer(3).lose_disk()
+    shutil.rmtree(s.peer(3).root / "var/lib/jsl/volumes")
+    s.follow({"On each machine": [], "On the new machine": [s.peer(3)],
+              "On each other machine": []}, "Replace a lost machine")
+    same("the restored text", "saved", s.gateway.retry("GET", stored_volume.CALL).text)
+    move_diary(s, 3)
+    stored_volume.write(s.gateway, "newest")
+    s.follow({"On the removed machine": [s.peer(3)], "On each machine": s.peers("12")},
+             "Remove a voter")
+    same("the moved text", "newest", s.gateway.retry("GET", stored_volume.CALL).text)
 
 
 @scenario("Add a voter", order=["1234", "4321", "3412", "2143"])

@@ -35,7 +35,7 @@ def without_sudo(commands: str) -> str:
     """Checks that a user with sudo can run the commands, and returns them without sudo."""
     unquoted = re.sub(r"'[^']*'", "", commands)
     expect(not re.search(rf"[<>] *{ROOT_PATH}", unquoted), f"sudo does not redirect: {commands}")
-    for command in re.split(r"[\n|;]|&&|\$\(|\b(?:while|until|do)\b", unquoted):
+    for command in re.split(r"[\n|;]|&&|\$\(|\b(?:if|then|while|until|do)\b", unquoted):
         command = command.strip()
         expect(command.startswith("sudo ") or not re.search(NEEDS_ROOT, command),
                f"this command needs sudo: {command}")
