@@ -18,6 +18,7 @@ from fixture.proxies import FUNCTIONS_DOMAIN, GATEWAY_SETTINGS, LOOPBACK, Caddy,
 from harness import APPS, COMMAND_TIMEOUT_S
 
 DOMAIN, PASSWORD, SESSION = "sql.example.org", "pässword of the test", "session=of-ann"
+NAMELESS_SESSION = "session=of-nobody"
 PLAYWRIGHT = SOURCE / "tests/integration/page/npm"
 GUIDE = (SOURCE / "doc/guides/passwords.md").read_text()
 DEPLOYMENT, CREDENTIALS = re.findall(r"(?:^    .*\n)+", GUIDE, re.M)
@@ -29,6 +30,8 @@ class IdentityService(BaseHTTPRequestHandler):
         if self.path == "/verify" and self.headers["Cookie"] == SESSION:
             self.send_response(200)
             self.send_header("Remote-User", "ann")
+        elif self.headers["Cookie"] == NAMELESS_SESSION:
+            self.send_response(200)
         else:
             self.send_response(302)
             self.send_header("Location", "/login")
@@ -57,6 +60,8 @@ def check_single_sign_on(cluster: Cluster, owner: Client) -> None:
     same("a visitor without a session", 302, site.retry("GET", "/", Remote_User="ann").status)
     expect("H2 Console" in site.ok("GET", "/", Cookie=SESSION).text, "no console")
     site.expect(403, "POST", "/", Cookie=SESSION, Origin="https://other.example.org")
+    site.expect(400, "GET", "/", Cookie=SESSION, Connection="keep-alive, remote-USER")
+    site.expect(403, "GET", "/", Cookie=NAMELESS_SESSION, Remote_User="root")
     caddy.client(caddy.host).expect(401, "GET", "/fn/sql/", Remote_User="ann")
     caddy.client(f"sql.{FUNCTIONS_DOMAIN}").expect(401, "GET", "/", Remote_User="ann")
 
