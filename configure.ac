@@ -37,6 +37,8 @@ PKG_CHECK_MODULES([ZIP], [libzip >= 1.7])
 PKG_CHECK_MODULES([EXPAT], [expat >= 2.4])
 PKG_CHECK_MODULES([YAML], [yaml-0.1 >= 0.2])
 PKG_CHECK_MODULES([ZLIB], [zlib >= 1.2.11])
+AC_CHECK_LIB([unistring], [u8_normalize], [AC_SUBST([UNISTRING_LIBS], [-lunistring])],
+  [AC_MSG_ERROR([libunistring is missing; on Debian, install libunistring-dev])])
 PKG_CHECK_MODULES([SECCOMP], [libseccomp >= 2.5])
 PKG_CHECK_MODULES([PAGER], [liblz4 >= 1.9 libcrypto >= 3.0])
 PKG_CHECK_MODULES([ARCHIVE], [libarchive >= 3.6 libzstd >= 1.4])

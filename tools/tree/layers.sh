@@ -44,8 +44,8 @@ lib/app/http         | base text                                   | libc event 
 lib/app/daemon       | base text spec protocol files store http    | libc event
 lib/app/peer         | base spec files store functions volumes disk logs transfer http daemon | libc event protobuf
 lib/app/gateway/history | base                                     | pure
-lib/app/gateway      | base text spec store functions disk logs transfer sheet http daemon peer gateway | libc event jansson openssl zlib
-lib/app/client       | base text spec store/backup sheet           | libc jansson curl openssl
+lib/app/gateway      | base text spec store functions disk logs transfer sheet http daemon peer gateway | libc event jansson openssl unistring zlib
+lib/app/client       | base text spec store/backup sheet           | libc jansson curl openssl zlib zstd
 bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event
 TABLE
@@ -85,6 +85,7 @@ function library(h) {
 	if (h ~ /^seccomp/) return "seccomp"
 	if (h ~ /^archive(_entry)?\.h/) return "archive"
 	if (h ~ /^lz4\.h/) return "lz4"
+	if (h ~ /^uninorm\.h/) return "unistring"
 	if (h ~ /^zlib\.h/) return "zlib"
 	if (h ~ /^zstd\.h/) return "zstd"
 	if (h ~ /^check\.h/) return "check"

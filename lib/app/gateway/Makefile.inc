@@ -4,7 +4,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 %C%_libjsl_gateway_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(JANSSON_CFLAGS) $(CRYPTO_CFLAGS) \
 	$(PROTOBUF_C_CFLAGS) $(ZLIB_CFLAGS) -DJSL_CODEMIRROR_DIR='"$(codemirrordir)"'
 %C%_libjsl_gateway_la_LIBADD = lib/app/daemon/libjsl-daemon.la lib/app/sheet/libjsl-sheet.la \
-	lib/app/store/backup/libjsl-backup.la $(JANSSON_LIBS) $(ZLIB_LIBS)
+	lib/app/store/backup/libjsl-backup.la $(JANSSON_LIBS) $(UNISTRING_LIBS) $(ZLIB_LIBS)
 %C%_libjsl_gateway_la_SOURCES = \
 	%D%/dev.c %D%/dev.h \
 	%D%/dev_data.c %D%/dev_data.h \

@@ -99,6 +99,7 @@ class TimeZones(unittest.TestCase):
         for name in ("Asia/Atlantis", "Asia/tokyo", "Asia", "UTC/x", "", "+01:00", "localtime",
                      "Asia/../UTC", "Asia//Tokyo", str(tzdata / "UTC"), "UTC\0", "Z" + "ü" * 500):
             self.assertRegex(self.refusal(name), "time_zone: '.*' is not a known time zone")
+        self.assertIn("the package tzdata-legacy", self.refusal("Asia/Calcutta"))
         self.assertEqual(self.after("GET"), self.IN_NEPAL)
 
     def test_only_setting_a_zone_reads_tzdata(self) -> None:

@@ -4,14 +4,17 @@
 #include "config.h"
 
 #include <assert.h>
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/rand.h>
 #include <stdlib.h>
 #include <string.h>
+#include <uninorm.h>
 
 #include "app/disk/threads.h"
 #include "app/gateway/invoke/hasher.h"
 #include "base/utf8.h"
+#include "base/util.h"
 
 #define SCRYPT_N	 32768
 #define SCRYPT_R	 8
@@ -35,7 +38,7 @@ struct jsl_hashing {
 	struct jsl_task task;
 	char password[JSL_PASSWORD_MAX];
 	size_t len;
-	struct jsl_password_hash hash;
+	struct jsl_password_hash hash, expected; /* the scheme 0 expects nothing */
 	bool ok;
 };
 
@@ -52,6 +55,22 @@ bool jsl_password_is_valid(struct jsl_bytes password)
 	return jsl_utf8_is_valid(password);
 }
 
+static struct jsl_bytes normalize(uninorm_t form, struct jsl_bytes password,
+				  uint8_t buffer[JSL_PASSWORD_NORMAL_MAX])
+{
+	size_t len = JSL_PASSWORD_NORMAL_MAX;
+	uint8_t *normal = u8_normalize(form, password.data, password.len, buffer, &len);
+
+	assert(normal == NULL || normal == buffer);
+	return normal != NULL ? (struct jsl_bytes){normal, len} : password;
+}
+
+struct jsl_bytes jsl_password_compose(struct jsl_bytes password,
+				      uint8_t buffer[JSL_PASSWORD_NORMAL_MAX])
+{
+	return normalize(UNINORM_NFC, password, buffer);
+}
+
 static void free_hashing(struct jsl_hashing *job)
 {
 	jsl_list_remove(&job->link);
@@ -59,14 +78,36 @@ static void free_hashing(struct jsl_hashing *job)
 	free(job);
 }
 
+static bool derive(struct jsl_password_hash *hash, struct jsl_bytes password)
+{
+	return EVP_PBE_scrypt(password.data, password.len, hash->salt, sizeof(hash->salt),
+			      SCRYPT_N, SCRYPT_R, SCRYPT_P, SCRYPT_BYTES_MAX,
+			      hash->digest, sizeof(hash->digest)) == 1;
+}
+
+static bool is_mismatch(const struct jsl_hashing *job)
+{
+	return job->ok && job->expected.scheme != 0 &&
+	       CRYPTO_memcmp(&job->hash, &job->expected, sizeof(job->hash)) != 0;
+}
+
+/* A password is stored as it was set, and RFC 7617 asks clients to send it in NFC. */
 static bool run(struct jsl_task *task)
 {
 	struct jsl_hashing *job = jsl_container_of(task, struct jsl_hashing, task);
-	struct jsl_password_hash *hash = &job->hash;
+	const struct jsl_bytes sent = {job->password, job->len};
+	const uninorm_t forms[] = {UNINORM_NFC, UNINORM_NFD};
+	uint8_t buffer[JSL_PASSWORD_NORMAL_MAX];
 
-	job->ok = EVP_PBE_scrypt(job->password, job->len, hash->salt, sizeof(hash->salt),
-				 SCRYPT_N, SCRYPT_R, SCRYPT_P, SCRYPT_BYTES_MAX,
-				 hash->digest, sizeof(hash->digest)) == 1;
+	job->ok = derive(&job->hash, sent);
+	for (size_t i = 0; i < JSL_COUNT(forms) && is_mismatch(job); i++) {
+		struct jsl_bytes normal = normalize(forms[i], sent, buffer);
+
+		if (normal.len != sent.len ||
+		    memcmp(normal.data, sent.data, sent.len) != 0)
+			job->ok = derive(&job->hash, normal);
+	}
+	explicit_bzero(buffer, sizeof(buffer));
 	return false;
 }
 
@@ -86,8 +127,8 @@ struct jsl_hashing *jsl_hasher_start(struct jsl_hasher *h,
 	struct jsl_hashing *job;
 
 	assert(jsl_password_is_valid(order->password));
-	if (order->salt != NULL)
-		memcpy(hash.salt, order->salt, sizeof(hash.salt));
+	if (order->expected != NULL)
+		memcpy(hash.salt, order->expected->salt, sizeof(hash.salt));
 	else if (RAND_bytes(hash.salt, sizeof(hash.salt)) != 1)
 		return NULL;
 	if (h->threads == NULL && jsl_threads_new(&h->threads, h->base) < 0)
@@ -103,6 +144,8 @@ struct jsl_hashing *jsl_hasher_start(struct jsl_hasher *h,
 		.len = order->password.len,
 		.hash = hash,
 	};
+	if (order->expected != NULL)
+		job->expected = *order->expected;
 	memcpy(job->password, order->password.data, job->len);
 	jsl_list_push_back(&h->hashings, &job->link);
 	jsl_threads_submit(h->threads, &h->lane, &job->task);

@@ -16,6 +16,9 @@
 #define JSL_PASSWORD_MAX  256
 #define JSL_PASSWORD_RULE "8 to 256 bytes of UTF-8, without control characters"
 
+/* Unicode's normalization makes a text at most three times as long (UAX 15). */
+#define JSL_PASSWORD_NORMAL_MAX (3 * JSL_PASSWORD_MAX)
+
 #define JSL_PASSWORD_SCRYPT 1
 
 struct event_base;
@@ -31,8 +34,10 @@ struct jsl_password_hash {
 
 struct jsl_hasher_order {
 	struct jsl_bytes password; /* valid; copied */
-	const uint8_t *salt;	   /* copied; NULL: a random one */
 	uint64_t client;	   /* for jsl_hasher_count() */
+	/* Copied. The password is tried as it is, in NFC and in NFD, until it has this
+	 * hash. NULL: it is hashed as it is, with a random salt. */
+	const struct jsl_password_hash *expected;
 	/* Called from the loop. @hash is borrowed, and is NULL without memory. */
 	void (*done)(void *arg, const struct jsl_password_hash *hash);
 	void *arg;
@@ -40,6 +45,10 @@ struct jsl_hasher_order {
 
 /** True if @password follows JSL_PASSWORD_RULE. */
 bool jsl_password_is_valid(struct jsl_bytes password);
+
+/** Returns the valid @password in NFC, in @buffer. Without memory, returns @password. */
+struct jsl_bytes jsl_password_compose(struct jsl_bytes password,
+				      uint8_t buffer[JSL_PASSWORD_NORMAL_MAX]);
 
 /** Returns a hasher (given), or NULL without memory. */
 struct jsl_hasher *jsl_hasher_new(struct event_base *base);

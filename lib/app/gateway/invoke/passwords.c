@@ -18,6 +18,7 @@
 
 #define US_PER_S	UINT64_C(1000000)
 #define CREDENTIALS_MAX 1024	   /* bytes of USER:PASSWORD in base64 */
+#define INVALID_TAG	2	   /* never right, because such a guess is not counted */
 #define VISITORS	UINT64_MAX /* as a client of the hasher, unlike any API key */
 
 struct jsl_passwords {
@@ -97,8 +98,14 @@ static struct jsl_bytes read_password(const struct jsl_http_req *req,
 	return (struct jsl_bytes){colon + 1, (size_t)(buffer + n - colon - 1)};
 }
 
+/* All forms of a password have one tag, and so are one guess. */
 static uint64_t tag_of(const struct jsl_passwords *p, struct jsl_bytes password)
 {
+	uint8_t buffer[JSL_PASSWORD_NORMAL_MAX];
+
+	if (!jsl_password_is_valid(password))
+		return INVALID_TAG;
+	password = jsl_password_compose(password, buffer);
 	return jsl_siphash(p->tag_key, password.data, password.len) | 1;
 }
 
@@ -209,7 +216,7 @@ static struct jsl_http_pass await_hash(struct lock *l, struct jsl_guess guess,
 {
 	const struct jsl_hasher_order order = {
 		.password = password,
-		.salt = l->hash.salt,
+		.expected = &l->hash,
 		.client = VISITORS,
 		.done = on_hashed,
 		.arg = l,
@@ -251,7 +258,7 @@ void jsl_passwords_attempt(struct jsl_passwords *p, const struct jsl_http_req *r
 	};
 	struct lock *l;
 
-	if (may_be_forged(req) || !jsl_password_is_valid(password))
+	if (may_be_forged(req) || guess.tag == INVALID_TAG)
 		return;
 	l = find_or_add(p, e);
 	if (l == NULL)

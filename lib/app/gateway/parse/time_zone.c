@@ -50,7 +50,9 @@ bool jsl_time_zone_load(struct jsl_reader *r, Store__TimeZone *zone, char *name)
 		return jsl_reader_refuse(
 			r, 400,
 			"%s: '%.*s' is not a known time zone; use " NAME_RULE
-			" (case-sensitive)",
+			" (case-sensitive). An old name such as Asia/Calcutta may need "
+			"the "
+			"package tzdata-legacy on the gateway's machine",
 			r->path, JSL_ZONE_NAME_MAX, name);
 	if (len < 0)
 		return refuse_tzdata(r, name, strerror((int)-len));
