@@ -69,6 +69,9 @@ bool jsl_store_file_health(const struct jsl_store *s,
 const struct jsl_files_health *jsl_store_known_file_health(const struct jsl_store *s);
 /** At a voter: the keeper of its files, borrowed for the life of @s. */
 struct jsl_keeper *jsl_store_keeper(const struct jsl_store *s);
+/** At a voter: lists the secret values (borrowed) of the version @number (S28). */
+size_t jsl_store_secrets(const struct jsl_store *s, uint64_t number,
+			 const char *ret_values[JSL_SPEC_VARIABLES_MAX]);
 
 /** At a worker: its copy of the endpoints (W1), borrowed for the life of @s. */
 struct jsl_catalog *jsl_store_catalog(const struct jsl_store *s);

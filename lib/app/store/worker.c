@@ -7,6 +7,8 @@
 #include "app/store/client/file_health.h"
 #include "app/store/leader/live_output.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/state/payload.h"
+#include "app/store/store.h"
 #include "app/store/worker.h"
 
 /* ---- live output ---- */
@@ -154,4 +156,22 @@ void jsl_store__from_leader(struct jsl_store *s, const struct jsl_service_event 
 		send_disk(s);
 	jsl_store_take_file_health(&s->file_health, m);
 	jsl_catalog_take(s->catalog, s->time.now_us, m);
+}
+
+/* ---- logs ---- */
+
+size_t jsl_store_secrets(const struct jsl_store *s, uint64_t number,
+			 const char *ret_values[JSL_SPEC_VARIABLES_MAX])
+{
+	const struct jsl_state_version *v = jsl_order_get(&s->state.versions, number);
+	const Store__Settings *settings;
+	size_t n = 0;
+
+	if (v == NULL)
+		return 0;
+	settings = jsl_state_settings(&s->state, v->meta->name);
+	for (size_t i = 0; i < settings->n_env; i++)
+		if (!jsl_plan_is_plain(v->request, settings->env[i]->name))
+			ret_values[n++] = settings->env[i]->value;
+	return n;
 }

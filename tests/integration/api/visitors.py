@@ -8,6 +8,7 @@ import itertools
 import re
 import socket
 import subprocess
+import unicodedata
 import unittest
 from pathlib import Path
 from typing import Any
@@ -100,6 +101,23 @@ class Password(unittest.TestCase):
         self.assertIn(int(right.headers["Retry-After"]), range(1, 7))
         self.assertEqual(guess_from("192.0.2.2", PASSWORD).status, 200)
 
+    def test_composed_and_decomposed_letters_are_the_same(self) -> None:
+        def set_password(password: str) -> None:
+            owner.ok("PUT", "/functions/tool/password", {"password": password})
+
+        self.addCleanup(set_password, PASSWORD)
+        decomposed, mixed = unicodedata.normalize("NFD", PASSWORD), "gru\u0308ne: Äpfel"
+        for stored, sent in (decomposed, PASSWORD), (mixed, mixed), (PASSWORD, decomposed):
+            set_password(stored)
+            for password, status in ("grüne: Öpfel", 401), (sent, 200), (stored, 200):
+                self.assertEqual(guess_from("192.0.2.4", password).status, status, ascii(password))
+
+    def test_a_guess_that_is_not_counted_is_never_right(self) -> None:
+        self.addCleanup(owner.ok, "PUT", "/functions/tool/password", {"password": PASSWORD})
+        owner.ok("PUT", "/functions/tool/password", {"password": "e\u0301" * 3})
+        self.assertEqual(guess_from("192.0.2.5", "e\u0301" * 3).status, 200)
+        self.assertEqual(guess_from("192.0.2.5", "ééé").status, 401)  # too short
+
     def test_bad_input_changes_nothing(self) -> None:
         for value in "Basic", "Basic ====", "Basic !", "Basic bm9jb2xvbg==", "Basic " + "Og" * 900:
             stranger.expect(401, "GET", "/fn/tool/", Authorization=value)
@@ -152,6 +170,10 @@ class AccessLog(unittest.TestCase):
                          rf" GET /fn/tool/a%0Ab 401 {len(refusal.data)} \S+ error=no_password$")
         self.assertRegex(self.text_of(admin.send("GET", "/fn/tool@9/")),
                          " 404 .* key=@admin error=not_found$")
+
+    def test_a_path_shows_no_session(self) -> None:
+        self.assertIn(" /fn/tool/a=b;jsessionid=;x;y=/c=d 200 ",
+                      self.text_of(owner.ok("GET", "/fn/tool/a=b;jsessionid=A1=;x;y=2/c=d")))
 
     def test_a_path_and_a_method_stay_short_text(self) -> None:
         with socket.create_connection((cluster.host, cluster.gateway.http_port)) as raw:

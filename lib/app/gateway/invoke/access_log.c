@@ -68,6 +68,24 @@ static char *put_word(char *end, const char *prefix, const char *text, size_t ma
 	return *from != '\0' ? stpcpy(end, "...") : end;
 }
 
+/* Leaves out the values of path parameters, such as the session in ";jsessionid=". */
+static char *put_path(char *end, const char *path)
+{
+	char kept[PATH_BYTES + 2]; /* so that put_word() notices a longer path */
+	bool in_parameter = false;
+	size_t len = 0;
+
+	while (*path != '\0' && len < sizeof(kept) - 1) {
+		char c = kept[len++] = *path++;
+
+		in_parameter = c == ';' || (in_parameter && c != '/');
+		if (in_parameter && c == '=')
+			path += strcspn(path, ";/");
+	}
+	kept[len] = '\0';
+	return put_word(end, " ", kept, PATH_BYTES);
+}
+
 static char *put_caller(char *end, const struct jsl_gateway *g,
 			const struct jsl_http_req *req)
 {
@@ -89,7 +107,7 @@ static char *put_call(char *end, const struct jsl_gateway *g,
 	jsl_http_original(req, &original);
 	end = stpcpy(end, original.ip);
 	end = put_word(end, " ", jsl_http_method_name(req), WORD_BYTES);
-	end = put_word(end, " ", jsl_http_path(req), PATH_BYTES);
+	end = put_path(end, jsl_http_path(req));
 	end = jsl_decimal(s->status != 0 ? (uint64_t)s->status : STATUS_LEFT,
 			  stpcpy(end, " "));
 	end = jsl_decimal(s->bytes, stpcpy(end, " "));
@@ -110,7 +128,19 @@ static void end_line(struct batch *b, char *end)
 
 /* ---- sending ---- */
 
-/* All gateways choose the same worker, which need not run the function; or 0. */
+/* Only a voter can mask the secrets of each version, best if it has caught up. */
+static uint64_t score_of(const struct jsl_node_info *info, uint64_t number)
+{
+	uint64_t rank = (info->journal != JSL_NODE_JOURNAL_NONE) +
+			(info->journal == JSL_NODE_JOURNAL_OPEN);
+	uint64_t score = jsl_placement_is_draining(info)
+				 ? 0
+				 : jsl_placement_score(number, info->id);
+
+	return rank << 62 | score >> 2;
+}
+
+/* All gateways choose the same peer, which need not run the function; or 0. */
 static uint64_t choose_worker(const struct jsl_gateway_cluster *cluster, uint64_t number)
 {
 	uint64_t best = 0, best_score = 0;
@@ -119,9 +149,7 @@ static uint64_t choose_worker(const struct jsl_gateway_cluster *cluster, uint64_
 		jsl_gateway_cluster_members(cluster, &n);
 
 	for (size_t i = 0; i < n; i++) {
-		uint64_t score = jsl_placement_is_draining(&infos[i])
-					 ? 0
-					 : jsl_placement_score(number, infos[i].id);
+		uint64_t score = score_of(&infos[i], number);
 
 		if ((infos[i].features & JSL_FEATURE_ACCESS_LOG) != 0 &&
 		    score >= best_score) {

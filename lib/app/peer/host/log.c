@@ -7,6 +7,8 @@
  * Until then it holds its lines in memory: nobody knows yet who may read a candidate's.
  */
 
+#include "config.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,6 +21,7 @@
 
 #define HELD_BYTES (256u << 10) /* of one instance */
 #define BATCH_MAX  (256u << 10) /* bytes of encoded AccessLines */
+#define MASK_MIN   8 /* bytes of the shortest value that is masked, as by the runner */
 
 /* ---- the logs of the host ---- */
 
@@ -140,19 +143,50 @@ void host__log_note(const struct host *h, struct jsl_bytes encoded)
 		host__log_version(h, note->number, note->request_id, note->text);
 }
 
+/* Overwrites in @masked each word of @value that its original, @lines, has. */
+static void mask_value(char *masked, struct jsl_bytes lines, const char *value)
+{
+	const char *start = lines.data, *end = start + lines.len;
+
+	for (size_t len; *value != '\0'; value += len + (value[len] != '\0')) {
+		len = strcspn(value, " \r\n");
+		for (const char *at = start; len >= MASK_MIN; at += len) {
+			at = memmem(at, (size_t)(end - at), value, len);
+			if (at == NULL)
+				break;
+			memset(masked + (at - start), '*', len);
+		}
+	}
+}
+
+/* Returns a copy (given) of @lines without the secrets of the version @number, or NULL.
+ */
+static char *mask_lines(const struct host *h, uint64_t number, const char *lines)
+{
+	const char *secrets[JSL_SPEC_VARIABLES_MAX];
+	size_t n = jsl_store_secrets(h->store, number, secrets);
+	char *masked = strdup(lines);
+
+	for (size_t i = 0; masked != NULL && i < n; i++)
+		mask_value(masked, (struct jsl_bytes){lines, strlen(lines)}, secrets[i]);
+	return masked;
+}
+
 void host__log_access(const struct host *h, struct jsl_bytes encoded)
 {
 	ProtobufCBinaryData bytes = {encoded.len, (uint8_t *)encoded.data};
 	struct jsl_logs_entry entry = {.stream = FUNCTIONS__STREAM__ACCESS};
 	jsl_autorelease Functions__AccessLines *batch = NULL;
+	jsl_autofree char *lines = NULL;
 	struct jsl_function_log *log;
 
 	if (encoded.len <= BATCH_MAX)
 		batch = jsl_store_unpack(&functions__access_lines__descriptor, bytes);
 	if (batch == NULL)
 		return;
+	lines = mask_lines(h, batch->number, batch->lines);
 	log = open_log_of(h, batch->number, &entry);
-	for (char *rest = batch->lines; log != NULL && rest != NULL;) {
+	for (char *rest = lines; log != NULL && rest != NULL;) {
 		char *text = strsep(&rest, "\n");
 
 		entry.request_id = strsep(&text, " ");

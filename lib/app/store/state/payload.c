@@ -202,7 +202,7 @@ static void add_checker(struct draft *d, const Store__Files *checker,
 		d->spec.expected = bytes_of(c->expected);
 }
 
-static bool is_plain(const Store__Request *r, const char *name)
+bool jsl_plan_is_plain(const Store__Request *r, const char *name)
 {
 	for (size_t i = 0; r->plain_env != NULL && i < r->plain_env->n_of; i++)
 		if (strcmp(r->plain_env->of[i], name) == 0)
@@ -216,7 +216,7 @@ static void add_grants(struct draft *d, const struct jsl_plan *p)
 	d->spec.n_env = p->n_env;
 	for (size_t i = 0; i < p->n_env; i++) {
 		d->env[i] = (struct jsl_variable){p->env[i]->name, p->env[i]->value};
-		if (is_plain(&p->request, p->env[i]->name))
+		if (jsl_plan_is_plain(&p->request, p->env[i]->name))
 			d->spec.plain_env |= UINT64_C(1) << i;
 	}
 	if (p->services != NULL)

@@ -36,6 +36,9 @@ int jsl_plan_payload(const struct jsl_plan *p, const Store__Case *c,
 		     const Store__Limits *limits, enum jsl_plan_mode mode,
 		     struct jsl_blob **ret_payload);
 
+/** True if @r says that the variable @name is not secret. */
+bool jsl_plan_is_plain(const Store__Request *r, const char *name);
+
 /** The features that a worker needs to open the jars of @r; see spec/jar_pack.h. */
 uint64_t jsl_plan_jar_needs(const Store__Request *r);
 
