@@ -8,6 +8,8 @@ import { chromium } from "playwright-core";
 export const { OPEN_URL, LOCKED_URL, TOKEN } = process.env;
 export const VIEWS = ["run", "functions", "tasks", "jobs", "keys", "cluster", "log"];
 export const WIDTHS = [1280, 390];
+/** The journeys by keyboard are slow, so only wide_journeys.sh repeats them at the other width. */
+export const JOURNEY_WIDTH = Number(process.env.JOURNEY_WIDTH ?? 390);
 const TABS_MAX = 200;
 // The themes differ only in their colours, so the other rules need to run only once.
 const AXE_RULES = { dark: { runOnly: ["color-contrast", "link-in-text-block"] }, light: {} };

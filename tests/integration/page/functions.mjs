@@ -2,7 +2,7 @@
 // The core of the Functions view: a developer's journey, untrusted responses, and permissions.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { LOCKED_URL, TOKEN, WIDTHS, api, audit, browser, enterKey, press, program, sees, test } from "./driver.mjs";
+import { JOURNEY_WIDTH, LOCKED_URL, TOKEN, api, audit, browser, enterKey, press, program, sees, test } from "./driver.mjs";
 import {
 	accept, button, call, control, deployFromEditor, dialog, link, openAs, pick, shownNames, type, use,
 } from "./function_page.mjs";
@@ -101,21 +101,19 @@ async function callBoth(page) {
 	await sees(page, "#fn-answer .fn-body", /^two .* Lisbon$/);
 }
 
-for (const width of WIDTHS) {
-	await test(`a developer deploys, calls and releases by keyboard at ${width} px`, async () => {
-		const name = `shop-${width}`;
-		const page = await openAs(await newKey(`dev-${width}`, true), "", { width, expected: /status of 40[14]/ });
-		await goLive(page, name);
-		await tryCall(page);
-		await release(page, name);
-		await configure(page, name);
-		await callBoth(page);
-		await use(page, link(page, "Settings"));
-		await use(page, button(page, "Delete the function…"));
-		await accept(page);
-		await sees(page, "#fn-list", "No functions yet");
-	});
-}
+await test(`a developer deploys, calls and releases by keyboard at ${JOURNEY_WIDTH} px`, async () => {
+	const name = "shop";
+	const page = await openAs(await newKey("dev", true), "", { width: JOURNEY_WIDTH, expected: /status of 40[14]/ });
+	await goLive(page, name);
+	await tryCall(page);
+	await release(page, name);
+	await configure(page, name);
+	await callBoth(page);
+	await use(page, link(page, "Settings"));
+	await use(page, button(page, "Delete the function…"));
+	await accept(page);
+	await sees(page, "#fn-list", "No functions yet");
+});
 
 // ---- What users may see ----
 

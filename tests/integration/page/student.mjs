@@ -2,7 +2,7 @@
 // A student solves a task with only its link and a key.
 import assert from "node:assert/strict";
 import {
-	LOCKED_URL, OPEN_URL, TOKEN, WIDTHS, api, audit, browser, choose, enterKey, open, press, program, run, sees,
+	JOURNEY_WIDTH, LOCKED_URL, OPEN_URL, TOKEN, api, audit, browser, choose, enterKey, open, press, program, run, sees,
 	setSource, source, test, visit,
 } from "./driver.mjs";
 
@@ -37,37 +37,35 @@ async function submit(page, text, verdict) {
 	await sees(page, "#verdict", verdict);
 }
 
-for (const width of WIDTHS) {
-	await test(`a student tries, submits and sees the best result (${width})`, async () => {
-		// The key's own limit is lower than the task's.
-		const page = await openAs(await newKey(`ada${width}`, { limits: { wall_ms: 40_000 } }), "solve/double", width);
-		await sees(page, "#solve-standing", "not submitted yet");
-		await sees(page, "#solve-limits", /50.* s and 128 MB/);
-		await sees(page, "#sample-rows", "<b>two</b>24236");
-		for (const id of ["deploy", "examples", "args", "jdk", "add-case"]) assert(await page.isHidden(`#${id}`), id);
-		await audit(page);
-		await setSource(page, printing("n * n"));
-		await page.keyboard.press("Control+Enter");
-		await sees(page, "details[open]", /Test 2[^]*expected: "6"\nactual: {3}"9"/);
-		await sees(page, "#advice", "not count as an attempt");
-		assert(!(await api("GET", "functions/double/results")).results.some(row => row.key === `ada${width}`));
-		await submit(page, printing("Math.abs(2 * n)"), "2 of 3 cases are ok");
-		await sees(page, "#case-results li:last-child", /^wrong answerTest 3hidden$/);
-		await sees(page, "#solve-standing", /2 of 3.*1 attempt/);
-		await audit(page);
-		await submit(page, printing("2 * n"), "Accepted");
-		await submit(page, printing("n"), "0 of 3 cases are ok");
-		await sees(page, "details[open]", /Input2Expected output4Output2/);
-		await sees(page, "#solve-standing", /solved.*3 of 3.*3 attempts/);
-		await choose(page, "Open the best");
-		await choose(page, "Replace");
-		await sees(page, "#verdict", "Your best attempt");
-		assert.equal(await source(page), printing("2 * n"));
-		await choose(page, "Open the latest");
-		await sees(page, "#verdict", "Your latest attempt");
-		assert.equal(await source(page), printing("n"));
-	});
-}
+await test(`a student tries, submits and sees the best result (${JOURNEY_WIDTH})`, async () => {
+	// The key's own limit is lower than the task's.
+	const page = await openAs(await newKey("ada", { limits: { wall_ms: 40_000 } }), "solve/double", JOURNEY_WIDTH);
+	await sees(page, "#solve-standing", "not submitted yet");
+	await sees(page, "#solve-limits", /50.* s and 128 MB/);
+	await sees(page, "#sample-rows", "<b>two</b>24236");
+	for (const id of ["deploy", "examples", "args", "jdk", "add-case"]) assert(await page.isHidden(`#${id}`), id);
+	await audit(page);
+	await setSource(page, printing("n * n"));
+	await page.keyboard.press("Control+Enter");
+	await sees(page, "details[open]", /Test 2[^]*expected: "6"\nactual: {3}"9"/);
+	await sees(page, "#advice", "not count as an attempt");
+	assert(!(await api("GET", "functions/double/results")).results.some(row => row.key === "ada"));
+	await submit(page, printing("Math.abs(2 * n)"), "2 of 3 cases are ok");
+	await sees(page, "#case-results li:last-child", /^wrong answerTest 3hidden$/);
+	await sees(page, "#solve-standing", /2 of 3.*1 attempt/);
+	await audit(page);
+	await submit(page, printing("2 * n"), "Accepted");
+	await submit(page, printing("n"), "0 of 3 cases are ok");
+	await sees(page, "details[open]", /Input2Expected output4Output2/);
+	await sees(page, "#solve-standing", /solved.*3 of 3.*3 attempts/);
+	await choose(page, "Open the best");
+	await choose(page, "Replace");
+	await sees(page, "#verdict", "Your best attempt");
+	assert.equal(await source(page), printing("2 * n"));
+	await choose(page, "Open the latest");
+	await sees(page, "#verdict", "Your latest attempt");
+	assert.equal(await source(page), printing("n"));
+});
 
 await test("each task and each key has its own draft", async () => {
 	const page = await openAs(await newKey("bob"), "solve/double");

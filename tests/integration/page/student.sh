@@ -6,4 +6,4 @@
 . "$(dirname "$0")/../cluster.sh"
 . "$(dirname "$0")/driver.sh"
 
-drive student.mjs "$@"
+PEERS=1 drive student.mjs "$@"
