@@ -9,7 +9,7 @@ import subprocess
 import sys
 from pathlib import Path
 
-from fixture import same, skip, wait_for
+from fixture import Cluster, same, skip, wait_for
 
 FS_IOC_SHUTDOWN, NO_LOG_FLUSH = 0x8004587d, 2
 INSIDE = "JSL_TEST_MOUNT_NAMESPACE"
@@ -24,6 +24,12 @@ def restart_in_mount_namespace() -> None:
         skip("mounting a file system needs root, loop devices and mkfs.ext4")
     os.execvpe("unshare", ["unshare", "--mount", sys.executable, "-u", *sys.argv],
                os.environ | {INSIDE: "yes"})
+
+
+def compile_archive(source: Path, directory: Path) -> Path:
+    """With a source file, the peer would start a compiler after each power cut."""
+    subprocess.check_call(["javac", "-d", directory, source])
+    return Path(shutil.make_archive(str(directory), "zip", directory))
 
 
 class LoopDisk:
@@ -56,3 +62,14 @@ class LoopDisk:
             fcntl.ioctl(directory, FS_IOC_SHUTDOWN, struct.pack("I", NO_LOG_FLUSH))
         finally:
             os.close(directory)
+
+    def cut_power_of(self, cluster: Cluster) -> None:
+        """Also ends the nodes, and mounts the disk again."""
+        for node in cluster.nodes:
+            node.check_alive()
+        self.cut_power()
+        for node in cluster.nodes:  # a node may already have exited without its disk
+            node.should_run = False
+            node.process.end()
+        self.unmount()
+        self.mount()

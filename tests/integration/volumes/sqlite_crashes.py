@@ -18,7 +18,6 @@ sync, and the test must fail. The seed determines the faults, but not their exac
 import argparse
 import itertools
 import random
-import shutil
 import subprocess
 import sys
 import threading
@@ -28,7 +27,7 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
 from fixture import SOURCE, WAIT_S, Client, Cluster, Response, expect, same, wait_for
-from loop_disk import LoopDisk, restart_in_mount_namespace
+from loop_disk import LoopDisk, compile_archive, restart_in_mount_namespace
 
 FUNCTION, SQL = "/functions/ledger", "/fn/ledger/sql"
 DAMAGES = ["rows", "table", "pages", "length", "file"]
@@ -43,12 +42,6 @@ def sqlite_jar() -> Path:
     apps = SOURCE / "tests/apps"
     project = subprocess.check_output([sys.executable, apps / "maven.py", apps / "libraries"])
     return next(Path(project.decode().strip()).glob("target/lib/sqlite-jdbc*.jar"))
-
-
-def server_jar(directory: Path) -> Path:
-    """With a source file, the peer would start a compiler after each fault."""
-    subprocess.check_call(["javac", "-d", directory, Path(__file__).with_name("SqlServer.java")])
-    return Path(shutil.make_archive(str(directory), "zip", directory))
 
 
 class Load:
@@ -97,8 +90,9 @@ class Scenario:
         self.cluster, self.disk, self.api = cluster, disk, cluster.gateway.client
         self.dice, self.load = random.Random(args.seed), Load(self.api)
         self.synchronous = "off" if args.without_syncs else "full"
-        self.code = {"archive": self.upload(server_jar(cluster.dir / "classes")),
-                     "jars": [self.upload(sqlite_jar())], "main": "SqlServer"}
+        server = compile_archive(Path(__file__).with_name("SqlServer.java"), cluster.dir / "classes")
+        self.code = {"archive": self.upload(server), "jars": [self.upload(sqlite_jar())],
+                     "main": "SqlServer"}
         self.succeeded: set[int] = set()
         self.release_s = 0.0  # of the last successful release
         self.faults: Counter[str] = Counter()
@@ -146,14 +140,7 @@ class Scenario:
         if fault == KILL:
             self.cluster.peers[0].kill()
         else:
-            for node in self.cluster.nodes:
-                node.check_alive()
-            self.disk.cut_power()
-            for node in self.cluster.nodes:  # a node may already have exited without its disk
-                node.should_run = False
-                node.process.end()
-            self.disk.unmount()
-            self.disk.mount()
+            self.disk.cut_power_of(self.cluster)
         self.cluster.start()
 
     def await_damage(self, deployment: Future[Response]) -> None:
