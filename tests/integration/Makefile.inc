@@ -4,6 +4,11 @@ check_PROGRAMS += %D%/canned_gateway
 %C%_canned_gateway_LDADD = $(EVHTTP_LIBS) $(EVENT_LIBS)
 %C%_canned_gateway_SOURCES = %D%/canned_gateway.c
 
+check_PROGRAMS += %D%/class_archives
+%C%_class_archives_SOURCES = %D%/class_archives.c
+%C%_class_archives_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)
+%C%_class_archives_LDADD = $(LDADD) $(EVENT_LIBS)
+
 check_PROGRAMS += %D%/linear_node
 %C%_linear_node_SOURCES = %D%/linear_node.c tests/sim/linear.c
 %C%_linear_node_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS)

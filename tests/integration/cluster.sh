@@ -86,9 +86,15 @@ peer_http() { echo "http://$here:$((port_base + $1 * 10 + 3))"; }
 # start NAME PROGRAM ARGS...: starts the program in the background, with its output in NAME.out.
 start() { spawn "$@"; }
 
+# peer_start I: a new data directory gets the run's class archives, if there are any.
 peer_start() {
-	start "peer-$1" "$JSL_BIN/jsl-peer" --config "$conf" --id "$1" --data-dir "$dir/data" \
-		--log-dir "$dir/log"
+	local prefix=()
+	if [ -n "${JSL_TEST_ARCHIVES:-}" ] && [ -z "${JSL_AGENT_JAR:-}" ]; then
+		prefix=(env "JSL_AGENT_JAR=$JSL_TEST_ARCHIVES/jsl-agent.jar")
+		[ -e "$dir/data" ] || { mkdir -m 751 "$dir/data" && cp -al "$JSL_TEST_ARCHIVES/archive" "$dir/data"; }
+	fi
+	start "peer-$1" "${prefix[@]}" "$JSL_BIN/jsl-peer" --config "$conf" --id "$1" \
+		--data-dir "$dir/data" --log-dir "$dir/log"
 }
 
 gateway_start() {

@@ -10,6 +10,7 @@ from pathlib import Path
 from fixture import SOURCE
 
 from .catalog import SHARDS, UsageError, discover, select
+from .class_archives import shared_archives
 from .needs import missing_packages
 from .report import Report, failing
 from .scheduler import Scheduler
@@ -29,7 +30,8 @@ def main() -> int:
         for number in STOP_SIGNALS:
             signal.signal(number, signal.default_int_handler)
         report = Report()
-        Scheduler(source, report).run(tests)
+        with shared_archives(tests) as archives:
+            Scheduler(source, report, archives).run(tests)
         return 0 if report.finish() else 1
     signal.signal(signal.SIGPIPE, signal.SIG_DFL)
     if arguments.command == "list":

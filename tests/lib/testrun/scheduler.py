@@ -13,6 +13,7 @@ from multiprocessing.process import BaseProcess
 from pathlib import Path
 
 from .catalog import Test
+from .class_archives import shares_archives
 from .needs import missing_packages
 from .report import Report, log_of
 from .supervisor import Outcome, supervise
@@ -43,8 +44,8 @@ def idle_share_during(action: Callable[[], None]) -> float:
 
 
 class Scheduler:
-    def __init__(self, source: Path, report: Report) -> None:
-        self.source, self.report = source, report
+    def __init__(self, source: Path, report: Report, archives: dict[str, str]) -> None:
+        self.source, self.report, self.archives = source, report, archives
         self.running: dict[Connection, tuple[Test, BaseProcess]] = {}
 
     def start(self, test: Test) -> None:
@@ -56,9 +57,10 @@ class Scheduler:
             self.report.add(test, Outcome("FAIL" if os.environ.get("CI") else "SKIP", reason))
             return
         program = (self.source if test.is_script else Path.cwd()) / test.name
+        variables = self.archives if shares_archives(test) else {}
         receiver, sender = multiprocessing.Pipe(duplex=False)
         supervisor = multiprocessing.get_context("fork").Process(
-            target=lambda: sender.send(supervise(program, log, test.limit_s)))
+            target=lambda: sender.send(supervise(program, log, test.limit_s, variables)))
         supervisor.start()
         sender.close()
         self.running[receiver] = test, supervisor

@@ -114,11 +114,11 @@ def judge(status: int | None, output: str, leftovers: list[str], limit_s: float)
     return "PASS", ""
 
 
-def supervise(program: Path, log: Path, limit_s: float) -> Outcome:
+def supervise(program: Path, log: Path, limit_s: float, variables: dict[str, str]) -> Outcome:
     """Call this in a new process. The log gets the output of the test, and then all findings."""
     began = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="jsl-reports.") as reports:
-        processes = Processes(program, log, reporting_to(Path(reports)))
+        processes = Processes(program, log, reporting_to(Path(reports)) | variables)
         status = processes.wait_for_test(limit_s)
         leftovers = processes.kill_leftovers()
         with log.open("ab") as output:
