@@ -48,7 +48,10 @@ enum jsl_volume_task_kind {
 	 * meanwhile. Tar cannot store sockets, so the message of a success reports them.
 	 */
 	JSL_VOLUME_EXPORT,
-	/** Fills it from a tar archive, which may be compressed, and syncs it. */
+	/**
+	 * Fills it from a tar archive, which may be compressed, and syncs it. The message
+	 * of a success warns if everything is in one folder, or of macOS's files "._*".
+	 */
 	JSL_VOLUME_IMPORT,
 	JSL_VOLUME_CLEAR, /**< Removes all that it contains. */
 	/**
@@ -129,10 +132,10 @@ struct jsl_volume_result {
 	 * max_bytes; -ENOSPC: the disk is full, or has reached reserve_bytes; -ECANCELED:
 	 * the task was cancelled, or its stream was cancelled or has failed; -EBUSY: a
 	 * file changed in an export or after JSL_VOLUME_QUIET; -ENAMETOOLONG: a path is
-	 * too deep to be copied; or another error. With a repository also -ENOENT: it or
-	 * the snapshot does not exist; -ENOKEY: a file with credentials is unusable;
-	 * -EKEYREJECTED: the password is wrong; -EBADMSG: it is damaged; -EBUSY: another
-	 * host has locked it; -ETIMEDOUT: it does not respond.
+	 * too deep to be copied or restored; or another error. With a repository also
+	 * -ENOENT: it or the snapshot does not exist; -ENOKEY: a file with credentials is
+	 * unusable; -EKEYREJECTED: the password is wrong; -EBADMSG: it is damaged;
+	 * -EBUSY: another host has locked it; -ETIMEDOUT: it does not respond.
 	 */
 	int err;
 	/**

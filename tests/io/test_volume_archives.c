@@ -259,6 +259,10 @@ static const struct {
 	{"seq 1000 >archive", "not a tar archive"},
 	{"seq 1000 | gzip >archive", "not a tar archive"},
 	{"bsdtar --format=zip -cf archive f", "not a tar archive"},
+	{"seq 1000 | gzip >archive", "compressed with gzip, bzip2, xz or zstd"},
+	{"printf '\\4\\42\\115\\30 data' >archive", "has the format lz4; send a tar"},
+	{"bsdtar --format=7zip -cf archive f", "has the format 7z"},
+	{"tar -c f | zstd --long=28 >archive", "without zstd's option --long"},
 	{"head -c 10240 /dev/zero >archive", "no entries"},
 	{"tar -cf t f; cat t t >archive", "data follows the end"},
 	{"tar -b1 -cf t f; cat t t >archive", "data follows the end"},
@@ -280,6 +284,9 @@ static const struct {
 	{"tar -C /dev -cf archive null", "'null' is a device"},
 	{"tar -cf archive --xform \"s,f,$(seq -s / 201),\" f", "nested too deeply"},
 	{"tar -cf archive --xform \"s,f,$(printf %0256d 1),\" f", "too long"},
+	{"tar -cf archive --xform \"s,f,$(printf %0200d/ $(seq 20))$(printf %070d 1),\" "
+	 "f",
+	 "too long"},
 };
 
 /* Without a sandbox, only the checks of jsl-volume protect what is outside. */
@@ -320,6 +327,33 @@ START_TEST(owners_and_the_mode_of_the_top_are_ignored)
 }
 END_TEST
 
+static const struct {
+	const char *names, *text;
+} layouts[] = {
+	{"data", "is in the folder 'data', which is now a subfolder"},
+	{"data/sub/f", "'tar -C DIR -c .'"},
+	{"-C mac f ._f", "macOS's metadata files ._* (1 of them)"},
+	{"data -C mac ._f", "-c .'; also, the volume now has macOS's"},
+	{"data index", NULL},
+	{"-C data .", NULL},
+	{"-C mac f", NULL},
+};
+
+START_TEST(an_import_warns_of_a_single_folder_and_of_the_files_of_macos)
+{
+	if (!volume_set_up(AS_STARTED))
+		return;
+	sh("mkdir -p data/sub mac; touch data/sub/f mac/f mac/._f");
+	for (size_t i = 0; i < JSL_COUNT(layouts); i++) {
+		sh("tar -cf archive %s", layouts[i].names);
+		expect_import(0, layouts[i].text != NULL ? layouts[i].text : "");
+		ck_assert(layouts[i].text != NULL || v.message[0] == '\0');
+		sh("for name in $(tar -tf archive); do test -e mirror/$name; done");
+	}
+	volume_tear_down();
+}
+END_TEST
+
 START_TEST(an_import_stays_within_its_limits)
 {
 	if (!volume_set_up(AS_STARTED))
@@ -349,4 +383,6 @@ SUITE_MAIN("volume_archives", an_import_restores_an_export, both_tars_extract_an
 	   an_export_names_the_sockets_that_it_omits,
 	   a_failed_export_has_no_complete_stream, archives_of_both_tars_are_imported,
 	   a_truncated_archive_is_refused, a_damaged_or_unsafe_archive_is_refused,
-	   owners_and_the_mode_of_the_top_are_ignored, an_import_stays_within_its_limits)
+	   owners_and_the_mode_of_the_top_are_ignored,
+	   an_import_warns_of_a_single_folder_and_of_the_files_of_macos,
+	   an_import_stays_within_its_limits)

@@ -11,6 +11,8 @@
 #include "base/which.h"
 #include "task_fixture.h"
 
+#define RESTIC "home/restic -q --no-cache -r repository -p password"
+
 static struct jsl_volume_repository repository;
 static char location[PATH_MAX], listed[256];
 static int n_listed;
@@ -44,6 +46,21 @@ static void add_repository(void)
 	repository.host = "test";
 	v.opts.repository = &repository;
 	v.opts.on_snapshot = on_snapshot;
+}
+
+/** Run the shell code @before in place of restic. It may end with: exec restic "$@" */
+static void wrap_restic(const char *before)
+{
+	static char home[PATH_MAX], wrapper[PATH_MAX];
+
+	if (repository.restic != wrapper)
+		sh("mkdir home; cp %s home/restic", repository.restic);
+	sh("cat >wrapper <<'END'\n#!/bin/sh\nPATH=$HOME:$PATH\n%s\nEND\nchmod +x wrapper",
+	   before);
+	snprintf(home, sizeof(home), "%s/work/home", v.top);
+	snprintf(wrapper, sizeof(wrapper), "%s/work/wrapper", v.top);
+	repository.credentials_dir = home;
+	repository.restic = wrapper;
 }
 
 static bool is_skipped(const char *dir, uint64_t digest)
@@ -91,6 +108,167 @@ START_TEST(a_restore_has_every_kind_of_entry)
 }
 END_TEST
 
+/* restic 0.17 and later refuse to create a repository beside a key. */
+START_TEST(an_interrupted_init_is_repeated_in_a_subdirectory)
+{
+	if (!volume_set_up(AS_STARTED))
+		return;
+	add_repository();
+	wrap_restic("case \"$*\" in *init*) if [ -e $RESTIC_REPOSITORY/keys ]; then\n"
+		    "echo Fatal: repository already contains keys >&2; exit 1; fi; esac\n"
+		    "exec restic \"$@\"");
+	sh("mkdir -p repository/keys repository/retry/keys; : >repository/keys/$(printf "
+	   "%%064d 1)");
+	start_task(JSL_VOLUME_BACKUP, "live", NULL);
+	expect_end(-EBADMSG, "has keys, but no file 'config'");
+	sh("rm -r repository/retry");
+	run_task(JSL_VOLUME_BACKUP, "live", NULL);
+	ck_assert(v.result.is_new_repository);
+	sh("test -e repository/keys/0*1; test -e repository/retry/snapshots/%s*",
+	   v.snapshot);
+	n_listed = 0;
+	run_task(JSL_VOLUME_LIST, NULL, NULL);
+	ck_assert_int_eq(n_listed, 1);
+	volume_tear_down();
+}
+END_TEST
+
+/** Leave the key of an interrupted init in @dir, with an id that begins with @digit. */
+static void init_and_take_key(const char *dir, char digit)
+{
+	sh("rm -f repository/config; " RESTIC " init >/dev/null; mkdir %s\n"
+	   "cat repository/keys/* >key; rm -f repository/keys/*\n"
+	   "until id=$(sha256sum <key | grep -o '^%c[0-9a-f]*'); do echo >>key; done\n"
+	   "mv key %s/$id",
+	   dir, digit, dir);
+}
+
+/* restic 0.14 adds a second key. The wrapper makes it try the stray one first. */
+START_TEST(a_stray_key_is_passed_over_and_removed_only_without_data)
+{
+	if (!volume_set_up(AS_STARTED))
+		return;
+	add_repository();
+	wrap_restic("RESTIC_KEY_HINT=${RESTIC_KEY_HINT:-1} exec restic \"$@\"");
+	init_and_take_key("stray", '1');
+	init_and_take_key("right", '0');
+	sh("cp stray/* right/* repository/keys; cp password original; echo other "
+	   ">password");
+	start_task(JSL_VOLUME_BACKUP, "live", NULL);
+	expect_end(-EKEYREJECTED, "the password does not open");
+	sh("test -e repository/keys/1*; cp original password");
+	run_task(JSL_VOLUME_BACKUP, "live", NULL);
+	sh("test ! -e repository/keys/1*; cp stray/* repository/keys");
+	run_task(JSL_VOLUME_BACKUP, "live", NULL);
+	sh("test -e repository/keys/1*; rm -f repository/snapshots/*");
+	run_task(JSL_VOLUME_VERIFY, NULL, NULL);
+	sh("test -e repository/keys/1*");
+	volume_tear_down();
+}
+END_TEST
+
+START_TEST(owners_do_not_matter_and_each_stored_path_can_be_restored)
+{
+	char id[16];
+
+	if (!volume_set_up(AS_STARTED))
+		return;
+	add_repository();
+	wrap_restic("exec restic \"$@\"");
+	/* 20 directories and a file make 4087 bytes, and "/volume/" has 8. */
+	sh("cd -P live; dir=$(printf '%%0200d/' $(seq 20)); mkdir -p $dir\n"
+	   "echo deep >$dir$(printf %%067d 1); : >$dir$(printf %%068d 1)");
+	start_task(JSL_VOLUME_BACKUP, "live", NULL);
+	expect_end(-ENAMETOOLONG, "4087 bytes");
+	sh("find live -empty -delete");
+	run_task(JSL_VOLUME_BACKUP, "live", NULL);
+	strcpy(id, v.snapshot);
+	v.opts.snapshot = id;
+	run_task(JSL_VOLUME_RESTORE, "mirror", NULL);
+	ck_assert_uint_eq(v.result.files, 21);
+
+	/* Outside the sandbox, the files have another owner than inside it. */
+	make_dir("mirror");
+	sh("echo rows >index/rows; chmod 640 index/rows; cd -P index\n"
+	   "../home/restic -q --no-cache -r ../repository -p ../password backup --tag "
+	   "other .");
+	sh("rm -f repository/snapshots/%s*", id);
+	run_task(JSL_VOLUME_LIST, NULL, NULL);
+	snprintf(id, sizeof(id), "%.8s", listed);
+	run_task(JSL_VOLUME_RESTORE, "mirror", NULL);
+	sh("touch -r index mirror; test -O mirror/rows");
+	expect_equal("index", "mirror");
+	volume_tear_down();
+}
+END_TEST
+
+#define SSH	   "subprocess ssh: "
+#define NO_CONFIG  "Fatal: unable to open config file: "
+#define NO_SESSION "Fatal: unable to start the sftp session, error: EOF\\n"
+
+static const struct {
+	const char *output;
+	int exit_code, err;
+	const char *text;
+} failures[] = {
+	{NO_CONFIG "conn.Object: Object Not Found", 1, -ENOENT, "does not exist"},
+	{NO_CONFIG "storage: object doesn't exist", 1, -ENOENT, "does not exist"},
+	{"Fatal: in new words", 10, -ENOENT, "the repository does not exist"},
+	{NO_CONFIG "Access Denied", 1, -EIO, "Access Denied"},
+	{SSH "Hello\\nA warning\\nno matching ID found", 1, -ENOENT, "no such snapshot"},
+	{SSH "Each wrong password is logged\\nbroken", 1, -EIO, "restic: broken"},
+	{SSH "@@@@\\n" NO_SESSION SSH "Host key verification failed.\\r\\n", 1, -EIO,
+	 "EOF (ssh: Host key verification failed.)"},
+	{SSH "@@@@\\n" SSH "Load key k: bad permissions\\n" SSH
+	     "Permission denied\\n" NO_SESSION,
+	 1, -EIO, "bad permissions"},
+	{"error for %04090d: file name too long\\nFatal: There were 1 errors", 1,
+	 -ENAMETOOLONG, "a path is too long"},
+};
+
+START_TEST(the_cause_of_a_failure_is_found_in_any_line)
+{
+	char script[512];
+
+	if (!volume_set_up(AS_STARTED))
+		return;
+	add_repository();
+	for (size_t i = 0; i < JSL_COUNT(failures); i++) {
+		snprintf(script, sizeof(script), "printf \"%s\" >&2; exit %d",
+			 failures[i].output, failures[i].exit_code);
+		wrap_restic(script);
+		start_task(JSL_VOLUME_LIST, NULL, NULL);
+		expect_end(failures[i].err, failures[i].text);
+	}
+	wrap_restic("mkdir /tmp/once 2>/dev/null || echo " SSH "No route >&2\n"
+		    "printf '" NO_SESSION "' >&2; exit 1");
+	start_task(JSL_VOLUME_LIST, NULL, NULL);
+	expect_end(-EIO, "No route");
+	wrap_restic(
+		"echo " SSH "Hello >&2; [ -e /tmp/unlocked ] && exit\n"
+		"case \"$*\" in *'unlock --remove-all') exec touch /tmp/unlocked; esac\n"
+		"echo repository is already locked by PID 7 on test by jsl >&2; exit 1");
+	run_task(JSL_VOLUME_VERIFY, NULL, NULL);
+	volume_tear_down();
+}
+END_TEST
+
+/* restic 0.18 reports success if it cannot delete a snapshot. */
+START_TEST(nothing_is_pruned_while_a_forgotten_snapshot_remains)
+{
+	if (!volume_set_up(AS_STARTED))
+		return;
+	add_repository();
+	wrap_restic("case \"$*\" in *prune*) touch $RESTIC_REPOSITORY/pruned ;;\n"
+		    "*snapshots*) echo '[{\"id\": \"12345678\"}]'; esac");
+	v.opts.forget = "12345678";
+	start_task(JSL_VOLUME_EXPIRE, NULL, NULL);
+	expect_end(-EIO, "refused to delete the snapshot 12345678");
+	sh("test ! -e repository/pruned");
+	volume_tear_down();
+}
+END_TEST
+
 START_TEST(a_forgotten_snapshot_is_no_twin)
 {
 	char first[16], second[16], ids[64];
@@ -130,6 +308,10 @@ START_TEST(bad_options_and_files_are_reported)
 	add_repository();
 	start_task(JSL_VOLUME_LIST, NULL, NULL);
 	expect_end(-ENOENT, "the repository does not exist");
+	repository.credentials_dir = "/nonexistent";
+	start_task(JSL_VOLUME_LIST, NULL, NULL);
+	expect_end(-ENOKEY, "cannot open the credentials directory /nonexistent");
+	repository.credentials_dir = NULL;
 	repository.environment_file = "variables";
 	start_task(JSL_VOLUME_BACKUP, "live", NULL);
 	expect_end(-ENOKEY, "cannot open the environment file");
@@ -147,4 +329,9 @@ START_TEST(bad_options_and_files_are_reported)
 END_TEST
 
 SUITE_MAIN("volume_snapshots", a_restore_has_every_kind_of_entry,
+	   an_interrupted_init_is_repeated_in_a_subdirectory,
+	   a_stray_key_is_passed_over_and_removed_only_without_data,
+	   owners_do_not_matter_and_each_stored_path_can_be_restored,
+	   the_cause_of_a_failure_is_found_in_any_line,
+	   nothing_is_pruned_while_a_forgotten_snapshot_remains,
 	   a_forgotten_snapshot_is_no_twin, bad_options_and_files_are_reported)

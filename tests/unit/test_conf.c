@@ -226,6 +226,25 @@ START_TEST(refuses_proxies_that_are_no_networks)
 }
 END_TEST
 
+#define VOLUMES(text) PEER "volumes { password-file = /p//comment\n" text "\n}"
+
+START_TEST(refuses_a_repository_that_a_comment_cuts)
+{
+	static const char *const whole[] = {VOLUMES("repository = /a // comment"),
+					    VOLUMES("repository = /a// comment"),
+					    VOLUMES("repository = '/a'//comment")};
+
+	refuse(VOLUMES("repository = s3:https://host/bucket"), 3, "double quotes");
+	refuse(VOLUMES("repository = /a//b"), 3, "cuts the value of 'repository'");
+	for (size_t i = 0; i < JSL_COUNT(whole); i++) {
+		struct jsl_conf *conf = load(whole[i]);
+
+		ck_assert_str_eq(conf->volumes.repository, "/a");
+		jsl_conf_free(conf);
+	}
+}
+END_TEST
+
 #define ORIGIN(text) PEER "gateway 2 {\n origins = {\"http://a:81\", \"" text "\"} }"
 
 START_TEST(refuses_origins_that_no_browser_sends)
@@ -615,9 +634,10 @@ END_TEST
 SUITE_MAIN("conf", every_key_has_a_default, a_chosen_lease_grows_only_with_a_chosen_limit,
 	   reads_every_section, reads_lists, refuses_bad_lists,
 	   reads_the_destinations_of_functions, refuses_domains_that_are_no_names,
-	   refuses_proxies_that_are_no_networks, refuses_origins_that_no_browser_sends,
-	   refuses_what_could_be_meant_otherwise, takes_the_text_files_of_windows,
-	   takes_utf_16, names_the_character_that_is_out_of_place, refuses_unknown_names,
+	   refuses_proxies_that_are_no_networks, refuses_a_repository_that_a_comment_cuts,
+	   refuses_origins_that_no_browser_sends, refuses_what_could_be_meant_otherwise,
+	   takes_the_text_files_of_windows, takes_utf_16,
+	   names_the_character_that_is_out_of_place, refuses_unknown_names,
 	   refuses_bad_values, refuses_bad_nodes, loopback_is_of_each_machine,
 	   refuses_to_be_open_by_accident, refuses_what_is_no_file, picks_a_node_by_id,
 	   explicit_limits_of_the_runner_hold_for_applications,

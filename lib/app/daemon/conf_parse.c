@@ -373,6 +373,13 @@ static int take_list(struct parser *p, struct jsl_conf__item *item)
 	return fclose(out) == 0 ? r : -ENOMEM;
 }
 
+/* True if "//" and more text directly follow the unquoted word that was just read. */
+static bool is_cut_by_comment(const struct parser *p)
+{
+	return is_plain(p->p[-1]) && p->end - p->p > 2 && p->p[0] == '/' &&
+	       p->p[1] == '/' && (unsigned char)p->p[2] > ' ';
+}
+
 /* The value of the key @name, which is taken. Its '=' has just been read. */
 static int take_value(struct parser *p, unsigned int line, char *name)
 {
@@ -381,6 +388,11 @@ static int take_value(struct parser *p, unsigned int line, char *name)
 
 	if (r == 0 && p->kind == OPEN)
 		r = take_list(p, &item);
+	else if (r == 0 && p->kind == WORD && strcmp(name, "repository") == 0 &&
+		 is_cut_by_comment(p))
+		r = jsl_conf__fail(p->err, line,
+				   "'//' starts a comment, which cuts the value of "
+				   "'repository': write it between double quotes");
 	else if (r == 0 && p->kind == WORD)
 		item.text = jsl_steal(&p->word);
 	else if (r == 0)

@@ -108,6 +108,7 @@ void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 struct findings {
 	char first_missing[128]; /* the name of a check, or "" */
 	bool any_absent;
+	bool has_failed_repository; /* that the configuration names */
 };
 
 static void print_line(void *arg, const char *name, bool ok, bool required,
@@ -163,6 +164,7 @@ static void check_volumes(const struct jsl_conf *conf, const struct jsl_runner_o
 		return;
 	ok = peer_check_snapshots(conf, opts, text, sizeof(text));
 	print_line(f, "snapshots", ok, false, text);
+	f->has_failed_repository = !ok && conf->volumes.repository != NULL;
 }
 
 /* @err: of jsl_runner_check() */
@@ -173,6 +175,9 @@ static void print_verdict(const struct jsl_conf *conf, const struct findings *f,
 		       f->first_missing);
 	else if (err != 0)
 		printf("This host cannot run programs: %s.\n", jsl_strerror(err));
+	else if (f->has_failed_repository)
+		puts("This host can run programs, but cannot use the configured "
+		     "repository. See the line \"snapshots\".");
 	else if (conf->runner.isolation == JSL_ISOLATION_NONE)
 		puts("This host can run programs, but without a sandbox.");
 	else if (f->any_absent)
@@ -207,5 +212,5 @@ int java_check(const struct program *p, const struct options *o)
 		check_volumes(conf, &opts, data_dir, &findings);
 	print_verdict(conf, &findings, r);
 	jsl_conf_free(conf);
-	return r == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+	return r == 0 && !findings.has_failed_repository ? EXIT_SUCCESS : EXIT_FAILURE;
 }

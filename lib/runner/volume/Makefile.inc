@@ -21,6 +21,7 @@ lib_runner_jsl_volume_SOURCES = \
 	%D%/helper/mirror.c \
 	%D%/helper/patch.c \
 	%D%/helper/pax.c \
+	%D%/helper/recovery.c \
 	%D%/helper/remove.c \
 	%D%/helper/reply.c \
 	%D%/helper/restic.c %D%/helper/restic.h \

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include "base/cleanup.h"
 #include "base/format.h"
@@ -29,6 +30,7 @@ struct start {
 	const struct jsl_volume_task_opts *opts;
 	const char *dirs[JSL_VOLUME_DIRS]; /* NULL: the task does not have it */
 	int fds[JSL_VOLUME_FDS];	   /* of the child */
+	bool has_home;			   /* credentials_dir can be mounted */
 	struct jsl_runner__child_opts child;
 	struct jsl_runner__command command;
 };
@@ -87,7 +89,7 @@ static void add_restic(struct start *s)
 	for (size_t i = 0; i < JSL_COUNT(devices); i++)
 		jsl_runner__args_mount(c, "--dev-bind", devices[i], devices[i]);
 	add_mount(s, "--ro-bind", r->restic, JSL_VOLUME_RESTIC);
-	if (r->credentials_dir != NULL)
+	if (s->has_home)
 		add_mount(s, "--ro-bind", r->credentials_dir, r->credentials_dir);
 }
 
@@ -192,6 +194,21 @@ static void open_dirs(struct start *s, struct jsl_volume_request *request)
 	}
 }
 
+static void find_home(struct start *s, struct jsl_volume_request *request)
+{
+	const char *dir = s->opts->repository->credentials_dir;
+
+	if (dir == NULL || !is_sandboxed(s))
+		return;
+	s->has_home = access(dir, F_OK) == 0;
+	if (s->has_home)
+		return;
+	request->open_err = -ENOKEY;
+	snprintf(request->open_message, sizeof(request->open_message),
+		 "cannot open the credentials directory %.300s: %s", dir,
+		 strerror(errno));
+}
+
 #define COPY_TEXT(to, text) snprintf(to, sizeof(to), "%s", (text) != NULL ? (text) : "")
 
 /** The credentials travel as descriptors, so that no command line has them. */
@@ -220,6 +237,7 @@ static void describe_restic(struct start *s, struct jsl_volume_request *request)
 		  o->kind == JSL_VOLUME_EXPIRE && o->forget != NULL ? "" : o->tags);
 	COPY_TEXT(to->twin, o->twin);
 	COPY_TEXT(to->forget, o->forget);
+	find_home(s, request);
 	s->fds[JSL_VOLUME_FD_PASSWORD] = open_for(
 		request, r->password_file, O_RDONLY | O_NONBLOCK, "the password file");
 	s->fds[JSL_VOLUME_FD_ENVIRONMENT] =

@@ -17,13 +17,14 @@ class Check(unittest.TestCase):
         self.dir = Path(self.enterContext(tempfile.TemporaryDirectory(dir="/var/tmp")))
         self.dir.chmod(0o755)
 
-    def check(self, settings: str, pattern: str) -> None:
+    def check(self, settings: str, pattern: str, status: int = 0) -> None:
         conf = self.dir / "jsl.conf"
         conf.write_text(f'peer 1 {{ address = "127.0.0.1:8010" }}\nvolumes {{ {settings} }}\n')
         before = sorted(self.dir.rglob("*"))
-        findings = subprocess.check_output([BIN / "jsl-peer", "--check", "--config", conf,
-                                            "--data-dir", self.dir / "state/jsl"], text=True)
-        self.assertRegex(findings, f"(?m)^{pattern}")
+        run = subprocess.run([BIN / "jsl-peer", "--check", "--config", conf, "--data-dir",
+                              self.dir / "state/jsl"], text=True, stdout=subprocess.PIPE)
+        self.assertRegex(run.stdout, f"(?m)^{pattern}")
+        self.assertEqual(run.returncode, status)
         self.assertEqual(before, sorted(self.dir.rglob("*")))
 
     def test_before_the_first_start(self) -> None:
@@ -41,6 +42,18 @@ class Check(unittest.TestCase):
 
     def test_disabled(self) -> None:
         self.check("enabled = no", "absent +volumes .* enabled = no")
+
+    def test_a_repository_that_deletes_nothing_fails_the_first_check(self) -> None:
+        restic, password = self.dir / "restic", self.dir / "password"
+        password.write_text("sesame")
+        restic.write_text("""#!/bin/sh
+            case $* in
+            *backup*) echo '{"message_type": "summary", "snapshot_id": "12345678"}' ;;
+            *snapshots*) echo '[{"id": "12345678"}]' ;;
+            esac""")
+        restic.chmod(0o755)
+        self.check(f'repository = "fake:" restic = "{restic}" password-file = "{password}"',
+                   "absent +snapshots .* refused to delete.*\n.* cannot use the configured", 1)
 
 
 require_sandbox()

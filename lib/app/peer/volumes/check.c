@@ -31,6 +31,7 @@ struct trial {
 	struct volume_repositories repositories;
 	int err; /* the first error */
 	char message[JSL_CONF_ERRMSG_MAX];
+	char snapshot[16]; /* of the last task */
 };
 
 /* ---- tasks ---- */
@@ -75,6 +76,7 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 	struct trial *t = arg;
 
 	(void)note(t, result->err, result->message);
+	snprintf(t->snapshot, sizeof(t->snapshot), "%s", result->snapshot);
 	(void)event_base_loopbreak(t->base);
 }
 
@@ -185,7 +187,7 @@ static bool try_repository(struct trial *t)
 {
 	return run(t, (struct jsl_volume_task_opts){.kind = JSL_VOLUME_BACKUP}) &&
 	       run(t, (struct jsl_volume_task_opts){.kind = JSL_VOLUME_EXPIRE,
-						    .keep_last = 1});
+						    .forget = t->snapshot});
 }
 
 bool peer_check_snapshots(const struct jsl_conf *conf,

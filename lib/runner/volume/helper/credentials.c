@@ -75,7 +75,7 @@ static char *read_text(int fd, const char *what)
 	return copy;
 }
 
-static void set(const char *name, const char *value)
+void set_variable(const char *name, const char *value)
 {
 	if (setenv(name, value, 1) < 0)
 		fail(-ENOMEM, "out of memory");
@@ -95,7 +95,7 @@ static void pass_password(void)
 		fail(-ENOMEM, "out of memory");
 	add_secret(password, strcspn(password, "\n"));
 	snprintf(name, sizeof(name), "/proc/self/fd/%d", fd);
-	set("RESTIC_PASSWORD_FILE", name);
+	set_variable("RESTIC_PASSWORD_FILE", name);
 	free(text);
 }
 
@@ -115,11 +115,22 @@ static void add_variables(void)
 		buffer_add(&entry, "", 1);
 		buffer_add(&entry, e.value.data, e.value.len);
 		buffer_add(&entry, "", 1);
-		set(entry.bytes, entry.bytes + e.name.len + 1);
+		set_variable(entry.bytes, entry.bytes + e.name.len + 1);
 		add_secret(e.value.data, e.value.len);
 		free(entry.bytes);
 	}
 	free(text);
+}
+
+void set_location(const char *suffix)
+{
+	const char *location = request.restic.location;
+	char text[2 * PATH_MAX];
+
+	snprintf(text, sizeof(text), "%s%s",
+		 location[0] == '/' ? place_of(JSL_VOLUME_DIR_REPOSITORY) : location,
+		 suffix);
+	set_variable("RESTIC_REPOSITORY", text);
 }
 
 /* A location such as rest:https://USER:PASSWORD@HOST/ has a credential too. */
@@ -131,8 +142,7 @@ static void pass_location(void)
 
 	if (colon != NULL && end != NULL && colon < end)
 		add_secret(colon + 1, (size_t)(end - colon - 1));
-	set("RESTIC_REPOSITORY",
-	    location[0] == '/' ? place_of(JSL_VOLUME_DIR_REPOSITORY) : location);
+	set_location("");
 }
 
 /* ssh finds its directory through the entry of its user, and ignores HOME. */
@@ -141,7 +151,7 @@ static void set_home(void)
 	const char *home = request.restic.home[0] != '\0' ? request.restic.home : "/tmp";
 	FILE *passwd = request.is_sandboxed ? fopen(JSL_VOLUME_PASSWD, "we") : NULL;
 
-	set("HOME", home);
+	set_variable("HOME", home);
 	if (passwd == NULL)
 		return;
 	fprintf(passwd, "jsl:x:%u:%u::%s:/bin/sh\n", getuid(), getgid(), home);
@@ -157,17 +167,18 @@ char **restic_environment(void)
 	if (is_complete)
 		return environ;
 	is_complete = true;
-	set("PATH", "/usr/local/bin:/usr/bin:/bin");
-	set("GOMEMLIMIT", "256MiB");
-	set("GOMAXPROCS",
-	    jsl_volume_is_urgent(request.kind, request.restic.is_urgent) ? "2" : "1");
-	set("RESTIC_CACHE_DIR", "/tmp/cache");
+	set_variable("PATH", "/usr/local/bin:/usr/bin:/bin");
+	set_variable("GOMEMLIMIT", "256MiB");
+	set_variable("GOMAXPROCS",
+		     jsl_volume_is_urgent(request.kind, request.restic.is_urgent) ? "2"
+										  : "1");
+	set_variable("RESTIC_CACHE_DIR", "/tmp/cache");
 	set_home();
 	add_variables();
 	for (size_t i = 0; i < JSL_COUNT(conflicts); i++)
 		(void)unsetenv(conflicts[i]);
-	set("TZ", "UTC");
-	set("RESTIC_PROGRESS_FPS", "2");
+	set_variable("TZ", "UTC");
+	set_variable("RESTIC_PROGRESS_FPS", "2");
 	pass_password();
 	pass_location();
 	return environ;

@@ -69,6 +69,9 @@ void *allocate(size_t bytes);
 /** The current entry, relative to the top directory, for which it is "". */
 extern char path[PATH_MAX];
 
+/** The most bytes of a path in this task. */
+size_t path_max(void);
+
 /** Append @name to the path. Returns the argument for path_pop(). */
 size_t path_push(const char *name);
 void path_pop(size_t len);

@@ -13,6 +13,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/xattr.h>
@@ -37,6 +38,9 @@ static struct {
 	struct archive_entry *entry;
 	uint64_t bytes; /* as in jsl_volume_result */
 	struct jsl_map dirs;
+	bool has_top;		     /* the entry "./" */
+	size_t n_in_top, n_of_macos; /* entries; the first count leaves out the second */
+	char folder[NAME_MAX + 1];   /* one of the directories in the top, or "" */
 } im;
 
 static __attribute__((noreturn)) void refuse(const char *why)
@@ -98,7 +102,7 @@ static void normalize(const char *raw, char ret_path[PATH_MAX])
 			continue;
 		if (n == 2 && raw[0] == '.' && raw[1] == '.')
 			refuse("has '..' in its path or target");
-		if (n > NAME_MAX || ++names > DEPTH_MAX || len + n + 2 > PATH_MAX)
+		if (n > NAME_MAX || ++names > DEPTH_MAX || len + 1 + n > path_max())
 			refuse("has a path that is too long or nested too deeply");
 		if (len > 0)
 			ret_path[len++] = '/';
@@ -350,6 +354,7 @@ static void import_entry(void)
 		if (!is_dir)
 			refuse("would replace the top directory");
 		describe_dir(im.top);
+		im.has_top = true;
 		return;
 	}
 	dir = open_parent(path, true, &name);
@@ -361,6 +366,39 @@ static void import_entry(void)
 	else
 		make_leaf(dir, name);
 	recount(before, cost_of_entry(dir, "."));
+}
+
+/* ---- warnings ---- */
+
+static void note_layout(const char *name, const struct stat *st)
+{
+	if (strncmp(name, "._", 2) == 0 && S_ISREG(st->st_mode)) {
+		im.n_of_macos++;
+	} else if (strchr(path, '/') == NULL) {
+		im.n_in_top++;
+		if (S_ISDIR(st->st_mode))
+			snprintf(im.folder, sizeof(im.folder), "%s", name);
+	}
+}
+
+/** An archive with the entry "./" was made of the contents of a directory on purpose. */
+static void warn_of_layout(void)
+{
+	char *text = outcome.message;
+	size_t size = sizeof(outcome.message), len;
+
+	if (im.n_in_top == 1 && im.folder[0] != '\0' && !im.has_top)
+		snprintf(text, size,
+			 "everything in the archive is in the folder %s, which is now a "
+			 "subfolder of the volume; to import its contents instead, "
+			 "create the archive with 'tar -C DIR -c .'",
+			 quoted(im.folder));
+	len = strlen(text);
+	if (im.n_of_macos > 0)
+		snprintf(text + len, size - len,
+			 "%sthe volume now has macOS's metadata files ._* (%zu of them); "
+			 "to omit them, create the archive with 'COPYFILE_DISABLE=1 tar'",
+			 len > 0 ? "; also, " : "", im.n_of_macos);
 }
 
 /* ---- the archive ---- */
@@ -383,6 +421,7 @@ static void finish_dir(int dir, const char *name, struct stat *st)
 	const struct dir_attributes *a = inode_find(&im.dirs, st->st_ino);
 	jsl_autoclose int fd = -1;
 
+	note_layout(name, st);
 	if (!S_ISDIR(st->st_mode))
 		return;
 	fd = open_own(dir, name, O_RDONLY | O_DIRECTORY);
@@ -434,5 +473,6 @@ void import_tree(int top)
 	outcome.may_be_low = false;
 	recount(im.bytes, outcome.bytes);
 	finish_dirs();
+	warn_of_layout();
 	sync_file_system(top);
 }

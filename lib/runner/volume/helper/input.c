@@ -18,10 +18,12 @@
 #include <sys/socket.h>
 #include <zlib.h>
 #include <zstd.h>
+#include <zstd_errors.h>
 
 #include "runner/volume/helper/helper.h"
 
-#define REMEDY "check the file with 'tar -tf', and send it again"
+#define FORMATS "a tar archive that is plain or compressed with gzip, bzip2, xz or zstd"
+#define REMEDY	"check the file with 'tar -tf', and send it again"
 
 enum { CHUNK_BYTES = 128 << 10, GZIP_WINDOW = MAX_WBITS + 16 };
 
@@ -44,7 +46,7 @@ static __attribute__((noreturn)) void fail_damaged(const char *why)
 	if (path[0] == '\0')
 		fail(-EBADMSG,
 		     "the archive is truncated, damaged or not a tar archive "
-		     "(%.100s); " REMEDY,
+		     "(%.100s); check the file with 'tar -tf', and send " FORMATS,
 		     why);
 	fail(-EBADMSG,
 	     "the archive is truncated or damaged at or after %s (%.100s); " REMEDY,
@@ -101,6 +103,9 @@ static bool decode_zstd(ZSTD_outBuffer *out)
 	ZSTD_inBuffer from = {in.next, in.left, 0};
 	size_t status = ZSTD_decompressStream(in.zstd, out, &from);
 
+	if (ZSTD_getErrorCode(status) == ZSTD_error_frameParameter_windowTooLarge)
+		fail(-EBADMSG, "the archive needs more than 128 MB of memory to be "
+			       "decompressed; compress it without zstd's option --long");
 	if (ZSTD_isError(status))
 		fail_damaged(ZSTD_getErrorName(status));
 	take(from.pos);
@@ -161,6 +166,10 @@ static void choose_decoder(void)
 		in.decode = decode_zstd;
 		in.zstd = ZSTD_createDStream();
 		is_ready = in.zstd != NULL;
+	} else if (memcmp(in.next, "\x04\x22\x4d\x18", 4) == 0 ||
+		   memcmp(in.next, "7z\xbc\xaf", 4) == 0) {
+		fail(-EBADMSG, "the archive has the format %s; send " FORMATS,
+		     in.next[0] == '7' ? "7z" : "lz4");
 	}
 	if (!is_ready)
 		fail(-ENOMEM, "out of memory");

@@ -10,6 +10,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <poll.h>
 #include <sched.h>
 #include <signal.h>
@@ -17,6 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -83,6 +86,20 @@ static void stay_on_one_processor(void)
 	(void)sched_setaffinity(0, sizeof(set), &set);
 }
 
+/* restic always restores owners, and fails at an id that the sandbox does not map. */
+static void ignore_owners(void)
+{
+	struct sock_filter code[] = {
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fchownat, 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO), /* 0: it reports success */
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+	const struct sock_fprog filter = {JSL_COUNT(code), code};
+
+	(void)prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+	(void)prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter, 0, 0);
+}
+
 __attribute__((noreturn)) static void become_restic(const char *const *args, char **env,
 						    const int fds[3])
 {
@@ -97,6 +114,8 @@ __attribute__((noreturn)) static void become_restic(const char *const *args, cha
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
 	if (!jsl_volume_is_urgent(request.kind, request.restic.is_urgent))
 		stay_on_one_processor();
+	if (request.kind == JSL_VOLUME_RESTORE)
+		ignore_owners();
 	umask(0077);
 	execve(request.restic.program, (char **)argv, env);
 	dprintf(STDERR_FILENO, "the program cannot be started: %s\n", strerror(errno));
@@ -153,6 +172,7 @@ static void read_output(struct process *p, struct output *o)
 	}
 	if (n > 0) {
 		p->output_bytes += (uint64_t)n;
+		p->run->has_output |= o == &p->out;
 		return;
 	}
 	take_line(p, o);
@@ -249,7 +269,7 @@ static int supervise(struct process *p)
 	}
 }
 
-static bool run_once(struct restic_run *run)
+bool restic_run_once(struct restic_run *run)
 {
 	struct process p = {.run = run};
 	int status;
@@ -261,32 +281,6 @@ static bool run_once(struct restic_run *run)
 	if (WIFSIGNALED(status) && !is_overtaken(run))
 		fail(-EIO, "restic was killed by signal %d (%s)", WTERMSIG(status),
 		     strsignal(WTERMSIG(status)));
+	run->errors.exit_code = WEXITSTATUS(status);
 	return status == 0;
-}
-
-/*
- * restic takes a lock of its own host for stale if the process is gone. Each sandbox
- * repeats the process numbers, so that test fails, but such a lock is always stale.
- */
-static void remove_stale_locks(const struct restic_errors *errors)
-{
-	const char *args[] = {"unlock", NULL, NULL};
-	struct restic_run unlock = {.args = args};
-	char own[sizeof(request.restic.host) + 16];
-
-	snprintf(own, sizeof(own), " on %s by ", request.restic.host);
-	if (restic_errors_have(errors, own))
-		args[1] = "--remove-all";
-	if (!run_once(&unlock))
-		restic_errors_fail(&unlock.errors, -EIO);
-}
-
-bool restic_run(struct restic_run *run)
-{
-	if (run_once(run))
-		return true;
-	if (restic_errors_code(&run->errors, 0) != -EBUSY)
-		return false;
-	remove_stale_locks(&run->errors);
-	return run_once(run);
 }

@@ -11,10 +11,16 @@
 
 #include "runner/volume/helper/helper.h"
 
+#define ARGS(...) ((const char *const[]){__VA_ARGS__, NULL})
+
 /* credentials.c */
 
 /** Returns the environment of restic, which names the repository and the password. */
 char **restic_environment(void);
+
+/** Let restic use the repository's location followed by @suffix. */
+void set_location(const char *suffix);
+void set_variable(const char *name, const char *value);
 
 /** Replace each credential in @text with asterisks. */
 void mask_credentials(char *text);
@@ -23,9 +29,12 @@ void mask_credentials(char *text);
 
 /** What restic has written to its standard error. Start with zeros. */
 struct restic_errors {
-	char first[JSL_VOLUME_MESSAGE_BYTES]; /* message */
+	char lines[8 * JSL_VOLUME_MESSAGE_BYTES]; /* restic's own, as many as fit */
+	char first[JSL_VOLUME_MESSAGE_BYTES];	  /* message */
 	char fatal[JSL_VOLUME_MESSAGE_BYTES];
 	char retried[JSL_VOLUME_MESSAGE_BYTES]; /* the cause of the last retry */
+	char of_ssh[JSL_VOLUME_MESSAGE_BYTES];	/* its most telling line */
+	int exit_code;
 	bool is_hopeless;    /* one request has failed several times in a row */
 	bool lacks_snapshot; /* it retries to load one */
 };
@@ -34,6 +43,9 @@ void restic_errors_add(struct restic_errors *e, char *line);
 
 /** True if one of the messages contains @text. */
 bool restic_errors_have(const struct restic_errors *e, const char *text);
+
+/** True if there is no repository at the location. */
+bool restic_errors_lack_repository(const struct restic_errors *e);
 
 /** The error of jsl_volume_result that the messages stand for, or else @otherwise. */
 int restic_errors_code(const struct restic_errors *e, int otherwise);
@@ -53,15 +65,21 @@ struct restic_run {
 	bool races_expiry; /* give up at once if a listed snapshot cannot be loaded */
 
 	struct restic_errors errors; /* of the last attempt */
+	bool has_output;	     /* on standard output */
 };
 
-/**
- * Returns true if restic exits with 0. If the repository is locked, this removes stale
- * locks and tries again. It fails the task if restic hangs or is killed.
- */
-bool restic_run(struct restic_run *run);
+/** Returns true if restic exits with 0. The task fails if restic hangs or is killed. */
+bool restic_run_once(struct restic_run *run);
 
 /** Tell the runner, unless it has been told a moment ago. */
 void report_progress(uint64_t bytes, uint64_t total_bytes);
+
+/* recovery.c */
+
+/** Like restic_run_once(), but this gets past what an interrupted restic has left. */
+bool restic_run(struct restic_run *run);
+
+/** Create the repository, or fail. */
+void restic_create(void);
 
 #endif

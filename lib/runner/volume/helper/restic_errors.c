@@ -12,16 +12,19 @@
 #include "runner/volume/helper/restic.h"
 
 #define FATAL "Fatal: "
+#define SSH   "subprocess "
 #define RETRY "returned error, retrying after "
 
 /* restic doubles its delays, and would retry a request for up to 15 minutes. */
 enum { HOPELESS_DELAY_S = 8 };
 
+enum { EXIT_NO_REPOSITORY = 10 }; /* since restic 0.17 */
+
 /* Keeps the first line of @text, unless @to already has one. */
 static void keep(char to[JSL_VOLUME_MESSAGE_BYTES], const char *text)
 {
 	if (to[0] == '\0')
-		snprintf(to, JSL_VOLUME_MESSAGE_BYTES, "%.*s", (int)strcspn(text, "\n"),
+		snprintf(to, JSL_VOLUME_MESSAGE_BYTES, "%.*s", (int)strcspn(text, "\r\n"),
 			 text);
 }
 
@@ -38,6 +41,27 @@ static void add_retry(struct restic_errors *e, const char *rest)
 	keep(e->retried, cause != NULL ? cause + 2 : rest);
 }
 
+/* ssh names the cause last, unless it has refused a key. A banner may say anything. */
+static void add_line_of_ssh(struct restic_errors *e, const char *text)
+{
+	if (strstr(e->of_ssh, ": Load key ") == NULL)
+		e->of_ssh[0] = '\0';
+	keep(e->of_ssh, text);
+}
+
+static void add_own_text(struct restic_errors *e, const char *text)
+{
+	size_t len = strlen(e->lines);
+	/* The cause follows a path, which may be long. */
+	size_t skipped = strlen(text) - jsl_min(strlen(text), sizeof(e->lines) / 4);
+
+	snprintf(e->lines + len, sizeof(e->lines) - len, "%s\n", text + skipped);
+	if (strncmp(text, FATAL, strlen(FATAL)) == 0)
+		keep(e->fatal, text + strlen(FATAL));
+	else if (e->fatal[0] == '\0')
+		keep(e->first, text);
+}
+
 static void add_text(struct restic_errors *e, const char *text)
 {
 	const char *retry = strstr(text, RETRY);
@@ -45,10 +69,10 @@ static void add_text(struct restic_errors *e, const char *text)
 	e->lacks_snapshot |= retry != NULL && strstr(text, "Load(<snapshot/") != NULL;
 	if (retry != NULL)
 		add_retry(e, retry + strlen(RETRY));
-	else if (strncmp(text, FATAL, strlen(FATAL)) == 0)
-		keep(e->fatal, text + strlen(FATAL));
-	else if (e->fatal[0] == '\0')
-		keep(e->first, text);
+	else if (strncmp(text, SSH, strlen(SSH)) == 0)
+		add_line_of_ssh(e, text + strlen(SSH));
+	else
+		add_own_text(e, text);
 }
 
 /* With --json, later versions write errors as JSON. 0.14 gives only the file's name. */
@@ -70,35 +94,55 @@ void restic_errors_add(struct restic_errors *e, char *line)
 
 bool restic_errors_have(const struct restic_errors *e, const char *text)
 {
-	return strstr(e->first, text) != NULL || strstr(e->fatal, text) != NULL ||
+	return strstr(e->lines, text) != NULL || strstr(e->fatal, text) != NULL ||
 	       strstr(e->retried, text) != NULL;
 }
 
-/* The first row with both texts counts. */
+bool restic_errors_lack_repository(const struct restic_errors *e)
+{
+	/* Each store has its own words, such as Swift's and Google's in the last two. */
+	static const char *const texts[] = {"no such file or directory",
+					    " does not exist", "Object Not Found",
+					    "object doesn't exist"};
+
+	for (size_t i = 0; i < JSL_COUNT(texts); i++)
+		if (restic_errors_have(e, "unable to open config file") &&
+		    restic_errors_have(e, texts[i]))
+			return true;
+	return e->exit_code == EXIT_NO_REPOSITORY;
+}
+
+/* The first row whose text occurs counts. */
 static const struct cause {
-	const char *text, *also;
+	const char *text;
 	int err;
 	const char *message; /* NULL: that of restic */
 } causes[] = {
-	{"wrong password", "", -EKEYREJECTED,
-	 "the password does not open the repository"},
-	{"unable to open config file", "no such file or directory", -ENOENT,
-	 "the repository does not exist"},
-	{"unable to open config file", " does not exist", -ENOENT,
-	 "the repository does not exist"},
-	{"no matching ID found", "", -ENOENT, "the repository has no such snapshot"},
-	{"repository is already locked", "", -EBUSY, NULL},
-	{"no space left on device", "", -ENOSPC, NULL},
-	{"disk quota exceeded", "", -ENOSPC, NULL},
-	{"out of memory", "", -ENOMEM, "restic has run out of memory"},
-	{"ciphertext verification failed", "", -EBADMSG, NULL},
-	{"repository contains errors", "", -EBADMSG, NULL},
+	{"wrong password", -EKEYREJECTED, "the password does not open the repository"},
+	{"no matching ID found", -ENOENT, "the repository has no such snapshot"},
+	{"repository is already locked", -EBUSY, NULL},
+	{"no space left on device", -ENOSPC, NULL},
+	{"disk quota exceeded", -ENOSPC, NULL},
+	{"out of memory", -ENOMEM, "restic has run out of memory"},
+	{"file name too long", -ENAMETOOLONG,
+	 "a path is too long for restic; restore the snapshot with restic itself, and "
+	 "import its files without that path"},
+	{"repository already contains keys", -EBADMSG,
+	 "the repository has keys, but no file 'config'; put that file back, or move the "
+	 "repository away"},
+	{"ciphertext verification failed", -EBADMSG, NULL},
+	{"repository contains errors", -EBADMSG, NULL},
 };
 
 static const struct cause *find_cause(const struct restic_errors *e)
 {
+	static const struct cause missing = {"", -ENOENT,
+					     "the repository does not exist"};
+
+	if (restic_errors_lack_repository(e))
+		return &missing;
 	for (const struct cause *c = causes; c < causes + JSL_COUNT(causes); c++)
-		if (restic_errors_have(e, c->text) && restic_errors_have(e, c->also))
+		if (restic_errors_have(e, c->text))
 			return c;
 	return NULL;
 }
@@ -114,6 +158,8 @@ void restic_errors_fail(const struct restic_errors *e, int otherwise)
 	const char *detail = e->first[0] != '\0' ? e->first : e->retried;
 	int err = restic_errors_code(e, otherwise);
 
+	if (detail[0] == '\0')
+		detail = e->of_ssh;
 	if (cause != NULL && cause->message != NULL)
 		fail(err, "%s", cause->message);
 	if (e->fatal[0] == '\0' && detail[0] == '\0')

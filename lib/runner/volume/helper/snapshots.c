@@ -7,6 +7,7 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,8 +23,6 @@
 #define HOST	  "jsl"		      /* restic finds the previous snapshot by this */
 #define MARKER	  ".jsl-empty-volume" /* restic refuses a snapshot without a file */
 #define BYTES_TAG "bytes="
-
-#define ARGS(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 enum { ID_LEN = JSL_VOLUME_SHORT_ID_LEN };
 
@@ -118,8 +117,8 @@ void back_up(int top)
 	is_empty = outcome.files == 0;
 	run.filled_dir = lock_repository();
 	has_succeeded = try_backup(&run, is_empty);
-	if (!has_succeeded && restic_errors_code(&run.errors, 0) == -ENOENT) {
-		run_or_fail(ARGS("init", "--quiet"), -EIO);
+	if (!has_succeeded && restic_errors_lack_repository(&run.errors)) {
+		restic_create();
 		outcome.is_new_repository = true;
 		has_succeeded = try_backup(&run, is_empty);
 	}
@@ -136,11 +135,27 @@ void back_up(int top)
 
 /* ---- restores ---- */
 
+/*
+ * Without a sandbox, the place of @top is a symbolic link, which restic 0.17 and later
+ * try to remove. So they get its name in its parent, whose own path may be unreachable.
+ */
+static const char *restore_target(int top)
+{
+	static char target[PATH_MAX];
+	const char *place = place_of(JSL_VOLUME_DIR);
+	char real[PATH_MAX];
+
+	if (!read_link(AT_FDCWD, place, real) || fchdir(top) < 0 || chdir("..") < 0)
+		return place;
+	snprintf(target, sizeof(target), "/proc/self/cwd/%.*s", NAME_MAX, basename(real));
+	return target;
+}
+
 /* Without a lock, this also works if the repository is full or read-only. */
 void restore(int top)
 {
 	struct restic_run run = {.args = ARGS("restore", options->snapshot, "--no-lock",
-					      "--target", place_of(JSL_VOLUME_DIR)),
+					      "--target", restore_target(top)),
 				 .filled_dir = top,
 				 .reports_writes = true};
 

@@ -17,18 +17,28 @@
 #include "base/util.h"
 #include "runner/volume/helper/helper.h"
 
+enum { UNBOXED_PATH_MAX = 4000 };
+
 char path[PATH_MAX];
 static size_t depth;
+
+/* restic puts "/volume/" before each path that it restores, or more without a sandbox. */
+size_t path_max(void)
+{
+	if (request.kind != JSL_VOLUME_IMPORT && request.kind != JSL_VOLUME_BACKUP)
+		return PATH_MAX - 1;
+	return request.is_sandboxed ? PATH_MAX - sizeof("/volume/") : UNBOXED_PATH_MAX;
+}
 
 size_t path_push(const char *name)
 {
 	size_t len = strlen(path);
 
-	if (depth == DEPTH_MAX || len + strlen(name) + 2 > sizeof(path))
+	if (depth == DEPTH_MAX || len + 1 + strlen(name) > path_max())
 		fail(-ENAMETOOLONG,
 		     "the directory %s is nested too deeply; a path may have %d names "
-		     "and %d bytes",
-		     quoted(path), DEPTH_MAX, PATH_MAX - 1);
+		     "and %zu bytes",
+		     quoted(path), DEPTH_MAX, path_max());
 	if (len > 0)
 		strcat(path + len, "/");
 	strcat(path + len, name);
