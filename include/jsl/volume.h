@@ -135,7 +135,8 @@ struct jsl_volume_result {
 	 * too deep to be copied or restored; or another error. With a repository also
 	 * -ENOENT: it or the snapshot does not exist; -ENOKEY: a file with credentials is
 	 * unusable; -EKEYREJECTED: the password is wrong; -EBADMSG: it is damaged;
-	 * -EBUSY: another host has locked it; -ETIMEDOUT: it does not respond.
+	 * -EBUSY: another host has locked it; -ETIMEDOUT: it does not respond; -ESTALE:
+	 * it lacks the witness.
 	 */
 	int err;
 	/**
@@ -165,8 +166,6 @@ struct jsl_volume_result {
 	 * restore and a mirror task know the digest only on ext4, XFS and btrfs.
 	 */
 	uint64_t digest;
-	/** 1 if a backup had to create the repository, even if it has then failed. */
-	uint64_t is_new_repository;
 };
 
 /** The options of a task. Start from JSL_VOLUME_TASK_OPTS_INIT. */
@@ -232,6 +231,11 @@ struct jsl_volume_task_opts {
 	 * backup starts no restic.
 	 */
 	const char *twin;
+	/**
+	 * The id of a snapshot that the repository must have (copied), or NULL. If either
+	 * is missing, a backup fails with -ESTALE, and creates and stores nothing.
+	 */
+	const char *witness;
 };
 
 /** Default options. Set kind, dir and the callbacks as well. */

@@ -89,7 +89,6 @@ static void check_round_trip(enum volume_setup setup)
 	strcpy(id, v.snapshot);
 	snprintf(expected, sizeof(expected), "%s red,green 1700000000123 %llu", id,
 		 (unsigned long long)v.result.bytes);
-	ck_assert(v.result.is_new_repository);
 	ck_assert(is_skipped("live", v.result.digest));
 	run_task(JSL_VOLUME_LIST, NULL, NULL);
 	ck_assert_str_eq(listed, expected);
@@ -123,7 +122,6 @@ START_TEST(an_interrupted_init_is_repeated_in_a_subdirectory)
 	expect_end(-EBADMSG, "has keys, but no file 'config'");
 	sh("rm -r repository/retry");
 	run_task(JSL_VOLUME_BACKUP, "live", NULL);
-	ck_assert(v.result.is_new_repository);
 	sh("test -e repository/keys/0*1; test -e repository/retry/snapshots/%s*",
 	   v.snapshot);
 	n_listed = 0;
@@ -269,7 +267,7 @@ START_TEST(nothing_is_pruned_while_a_forgotten_snapshot_remains)
 }
 END_TEST
 
-START_TEST(a_forgotten_snapshot_is_no_twin)
+START_TEST(a_forgotten_snapshot_is_no_twin_and_no_witness)
 {
 	char first[16], second[16], ids[64];
 	uint64_t digest;
@@ -283,7 +281,7 @@ START_TEST(a_forgotten_snapshot_is_no_twin)
 	digest = v.result.digest;
 	v.opts.twin = first;
 	ck_assert(is_skipped("live", digest));
-	ck_assert(!is_skipped("mirror", digest) && !v.result.is_new_repository);
+	ck_assert(!is_skipped("mirror", digest));
 	strcpy(second, v.snapshot);
 
 	snprintf(ids, sizeof(ids), "00000000,%s,11111111", first);
@@ -294,6 +292,10 @@ START_TEST(a_forgotten_snapshot_is_no_twin)
 	n_listed = 0;
 	run_task(JSL_VOLUME_LIST, NULL, NULL);
 	ck_assert(n_listed == 1 && strncmp(listed, second, strlen(second)) == 0);
+	v.opts.witness = first;
+	start_task(JSL_VOLUME_BACKUP, "live", NULL);
+	expect_end(-ESTALE, first);
+	v.opts.witness = second;
 	ck_assert(!is_skipped("live", digest));
 	volume_tear_down();
 }
@@ -308,6 +310,14 @@ START_TEST(bad_options_and_files_are_reported)
 	add_repository();
 	start_task(JSL_VOLUME_LIST, NULL, NULL);
 	expect_end(-ENOENT, "the repository does not exist");
+	v.opts.witness = "12345678";
+	start_task(JSL_VOLUME_BACKUP, "live", NULL);
+	expect_end(-ESTALE, "has lost the snapshot 12345678");
+	sh("rmdir repository");
+	start_task(JSL_VOLUME_BACKUP, "live", NULL);
+	expect_end(-ESTALE, "cannot open the repository");
+	v.opts.witness = NULL;
+	make_dir("repository");
 	repository.credentials_dir = "/nonexistent";
 	start_task(JSL_VOLUME_LIST, NULL, NULL);
 	expect_end(-ENOKEY, "cannot open the credentials directory /nonexistent");
@@ -334,4 +344,5 @@ SUITE_MAIN("volume_snapshots", a_restore_has_every_kind_of_entry,
 	   owners_do_not_matter_and_each_stored_path_can_be_restored,
 	   the_cause_of_a_failure_is_found_in_any_line,
 	   nothing_is_pruned_while_a_forgotten_snapshot_remains,
-	   a_forgotten_snapshot_is_no_twin, bad_options_and_files_are_reported)
+	   a_forgotten_snapshot_is_no_twin_and_no_witness,
+	   bad_options_and_files_are_reported)

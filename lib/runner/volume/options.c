@@ -82,7 +82,8 @@ static bool is_valid(const struct jsl_volume_task_opts *o)
 	return suits_kind(o) && o->compression <= JSL_VOLUME_ZSTD && o->on_end != NULL &&
 	       (o->tags == NULL || fits(o->tags, JSL_VOLUME_TAGS_BYTES)) &&
 	       (o->snapshot == NULL || is_snapshot_id(o->snapshot)) &&
-	       (o->twin == NULL || is_snapshot_id(o->twin));
+	       (o->twin == NULL || is_snapshot_id(o->twin)) &&
+	       (o->witness == NULL || is_snapshot_id(o->witness));
 }
 
 int jsl_runner__volume_options(struct jsl_volume_task_opts *ret_opts,

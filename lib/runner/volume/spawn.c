@@ -236,7 +236,12 @@ static void describe_restic(struct start *s, struct jsl_volume_request *request)
 	COPY_TEXT(to->tags,
 		  o->kind == JSL_VOLUME_EXPIRE && o->forget != NULL ? "" : o->tags);
 	COPY_TEXT(to->twin, o->twin);
+	COPY_TEXT(to->witness, o->witness);
 	COPY_TEXT(to->forget, o->forget);
+	/* Only the directory of the repository is missing. */
+	if (request->open_err == -ENOENT && o->kind == JSL_VOLUME_BACKUP &&
+	    o->witness != NULL && (o->dir == NULL || s->dirs[JSL_VOLUME_DIR] != NULL))
+		request->open_err = -ESTALE;
 	find_home(s, request);
 	s->fds[JSL_VOLUME_FD_PASSWORD] = open_for(
 		request, r->password_file, O_RDONLY | O_NONBLOCK, "the password file");

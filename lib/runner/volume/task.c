@@ -206,9 +206,7 @@ static void report_end(struct jsl_volume_task *t)
 						 .files = outcome.files,
 						 .may_be_low = outcome.may_be_low,
 						 .snapshot = outcome.snapshot,
-						 .digest = outcome.digest,
-						 .is_new_repository =
-							 outcome.is_new_repository};
+						 .digest = outcome.digest};
 
 	jsl_utf8_mask_controls(outcome.message);
 	t->has_ended = true;

@@ -35,8 +35,7 @@ void finish(void)
 
 void fail(int err, const char *fmt, ...)
 {
-	struct jsl_volume_reply reply = {.err = err,
-					 .is_new_repository = outcome.is_new_repository};
+	struct jsl_volume_reply reply = {.err = err};
 	va_list ap;
 
 	if (request.kind == JSL_VOLUME_MEASURE) {

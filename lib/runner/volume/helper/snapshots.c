@@ -93,12 +93,37 @@ static bool try_backup(struct restic_run *run, bool is_empty)
 	return has_succeeded;
 }
 
+/* restic looks for a prefix in its list, but would keep trying to load a whole id. */
+static bool has_snapshot(const char *id, struct restic_errors *ret_errors)
+{
+	char prefix[JSL_VOLUME_ID_BYTES - 1];
+	struct restic_run run = {.args = ARGS("cat", "snapshot", prefix, "--no-lock")};
+	bool has_succeeded;
+
+	snprintf(prefix, sizeof(prefix), "%.*s", (int)sizeof(prefix) - 1, id);
+	has_succeeded = restic_run(&run);
+	*ret_errors = run.errors;
+	return has_succeeded;
+}
+
+static void require_witness(void)
+{
+	struct restic_errors e;
+
+	if (options->witness[0] == '\0' || has_snapshot(options->witness, &e))
+		return;
+	if (restic_errors_code(&e, 0) == -ENOENT)
+		fail(-ESTALE, "the repository has lost the snapshot %s",
+		     options->witness);
+	restic_errors_fail(&e, -EIO);
+}
+
 static bool has_twin(void)
 {
-	struct restic_run run = {
-		.args = ARGS("cat", "snapshot", options->twin, "--no-lock")};
+	struct restic_errors e;
 
-	return options->twin[0] == '\0' || restic_run(&run);
+	return options->twin[0] == '\0' || strcmp(options->twin, options->witness) == 0 ||
+	       has_snapshot(options->twin, &e);
 }
 
 void back_up(int top)
@@ -110,6 +135,7 @@ void back_up(int top)
 	if (top >= 0)
 		measure(top);
 	outcome.digest = current;
+	require_witness();
 	if (current != 0 && current == options->digest && has_twin())
 		return;
 	if (top >= 0 && fchdir(top) < 0)
@@ -118,8 +144,8 @@ void back_up(int top)
 	run.filled_dir = lock_repository();
 	has_succeeded = try_backup(&run, is_empty);
 	if (!has_succeeded && restic_errors_lack_repository(&run.errors)) {
+		require_witness();
 		restic_create();
-		outcome.is_new_repository = true;
 		has_succeeded = try_backup(&run, is_empty);
 	}
 	/* It has only sockets, which restic leaves out. */

@@ -52,7 +52,8 @@ struct jsl_volume_restic {
 	char program[PATH_MAX], location[PATH_MAX], home[PATH_MAX];
 	char host[HOST_NAME_MAX + 1];
 	char snapshot[JSL_VOLUME_ID_BYTES], tags[JSL_VOLUME_TAGS_BYTES];
-	char twin[JSL_VOLUME_ID_BYTES], forget[JSL_VOLUME_FORGET_BYTES];
+	char twin[JSL_VOLUME_ID_BYTES], witness[JSL_VOLUME_ID_BYTES];
+	char forget[JSL_VOLUME_FORGET_BYTES];
 	uint64_t timeout_ms, time_ms, digest, read_percent, is_urgent;
 	uint64_t keep_last, keep_hourly, keep_daily, keep_weekly;
 };
@@ -74,7 +75,7 @@ enum { JSL_VOLUME_PROGRESS = 100, JSL_VOLUME_LISTED };
 struct jsl_volume_reply {
 	uint64_t step; /* an enum jsl_volume_step, one of the above, or 0 for the end */
 	int64_t err;
-	uint64_t bytes, files, may_be_low, digest, is_new_repository;
+	uint64_t bytes, files, may_be_low, digest;
 	uint64_t total_bytes; /* PROGRESS */
 	uint64_t time_ms;     /* LISTED */
 	char snapshot[JSL_VOLUME_ID_BYTES];
