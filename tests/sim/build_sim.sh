@@ -52,6 +52,7 @@ own_sources() {
 		echo "$src"/tests/sim/{volumes/*,options}.c
 		return
 		;;
+	copies) echo "$src"/lib/app/volumes/*.c "$src"/tests/sim/{copies/*,options}.c && return ;;
 	volume_trials) echo "$src"/lib/app/volumes/*.c "$src/tests/unit/test_$1.c" && return ;;
 	pool*) echo "$src"/lib/app/functions/pool/*/*.c "$src/tests/unit/test_$1.c" && return ;;
 	router*)

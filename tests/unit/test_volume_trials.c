@@ -47,7 +47,7 @@ static void carry_out(const struct jsl_arbiter_action *a)
 		break;
 	case JSL_ARBITER_MIRROR:
 		w.mirror = *a;
-		jsl_arbiter_step(&w.arbiter, JSL_VOLUME_QUIET);
+		jsl_arbiter_reached(&w.arbiter, JSL_VOLUME_QUIET);
 		break;
 	case JSL_ARBITER_CONTINUE:
 		w.data[w.mirror.mirror] = w.data[w.mirror.dir];
@@ -124,7 +124,8 @@ static void begin(bool takes_snapshots)
 	w.disk = JSL_ARBITER_STATE_INIT;
 	w.view = (struct jsl_arbiter_view){.access = JSL_ARBITER_OPEN,
 					   .takes_snapshots = takes_snapshots,
-					   .has_room = true};
+					   .has_room = true,
+					   .is_failing = true}; /* nothing is uploaded */
 	restart();
 	ck_assert_int_eq(succeed(release(0))->last, JSL_ARBITER_ADMIT);
 }
@@ -218,7 +219,7 @@ START_TEST(an_import_ends_a_halt_and_a_command_does_not)
 	end(release(BACKGROUND));
 	end(succeed(start(COMMAND | BACKGROUND)));
 	ck_assert(jsl_arbiter_is_halted(&w.arbiter));
-	ck_assert(jsl_arbiter_import(&w.arbiter));
+	jsl_arbiter_open(&w.arbiter, JSL_STEP_IMPORT, JSL_ARBITER_LIVE);
 	act();
 	ck_assert_int_eq(start(BACKGROUND)->last, JSL_ARBITER_ADMIT);
 }

@@ -53,8 +53,10 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/volumes/repository.c %D%/volumes/repository.h \
 	%D%/volumes/requests.c \
 	%D%/volumes/snapshots.c \
-	%D%/volumes/steps.c \
+	%D%/volumes/state_file.c \
 	%D%/volumes/tasks.c \
+	%D%/volumes/turns.c \
+	%D%/volumes/upkeep.c \
 	%D%/volumes/usage.c \
 	%D%/volumes/view.c \
 	%D%/volumes/volumes.c %D%/volumes/volumes.h %D%/volumes/volumes_int.h \

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The operations of a volume (V3, V4, V6). They pass through these phases:
+ * The steps in the directories of a volume (V3, V4, V6). They pass through these phases:
  *
  *	mirror   PREPARING, AT_BARRIER, PREPARING, QUIETING, FINISHING, SYNCING
- *	release  mirror, SAVING, ON_TRIAL, SAVING
+ *	trial    mirror, SAVING, ON_TRIAL, SAVING
  *	export   mirror, READING
  *	snapshot likewise; of unsaved data: READING, SAVING, and CLEANING if it was kept
  *	import   EMPTYING, FILLING, FILLED, SAVING, CLEANING
@@ -15,6 +15,7 @@
 #include <assert.h>
 
 #include "app/volumes/arbiter_int.h"
+#include "app/volumes/retention.h"
 #include "base/rule.h"
 
 void jsl_arbiter_init(struct jsl_arbiter *a, const struct jsl_arbiter_state *state)
@@ -24,16 +25,30 @@ void jsl_arbiter_init(struct jsl_arbiter *a, const struct jsl_arbiter_state *sta
 	jsl_list_init(&a->refusals);
 	if (!state->has_undo)
 		return;
-	a->operation = JSL_ARBITER_RELEASE;
+	a->running = state->causes[state->dirs[JSL_ARBITER_LIVE]] == JSL_STEP_COMMAND
+			     ? JSL_STEP_COMMAND
+			     : JSL_STEP_RELEASE;
 	a->phase = JSL_ARBITER_ON_TRIAL;
 	a->is_touched = JSL_RULE(V4_RECOVER);
+	a->was_precious = state->precious;
 }
 
 void jsl_arbiter_set_view(struct jsl_arbiter *a, const struct jsl_arbiter_view *view)
 {
 	a->view = *view;
 	if (view->access == JSL_ARBITER_DELETED)
-		jsl_arbiter_abandon_transfer(a);
+		jsl_arbiter_abandon(a);
+}
+
+enum jsl_arbiter_role jsl_arbiter_previous(const struct jsl_arbiter_state *state)
+{
+	enum jsl_arbiter_role role = JSL_ARBITER_LIVE;
+
+	while (role < JSL_ARBITER_ROLES &&
+	       !(jsl_arbiter_is_precious(state, role) &&
+		 state->causes[state->dirs[role]] == JSL_STEP_RELEASE))
+		role++;
+	return role;
 }
 
 /* ---- entering a phase ---- */
@@ -70,7 +85,12 @@ static void order_save(struct jsl_arbiter *a, enum jsl_arbiter_change change,
 {
 	state.has_undo = change == JSL_ARBITER_ARMED && !is_irreversible(a);
 	a->saving = (struct jsl_arbiter_action){
-		.kind = JSL_ARBITER_SAVE, .state = state, .change = change};
+		.kind = JSL_ARBITER_SAVE,
+		.step = a->running,
+		.state = state,
+		.change = change,
+		.needs_sync = change == JSL_ARBITER_SETTLED && a->is_touched &&
+			      JSL_RULE(V4_SYNC)};
 	order(a, JSL_ARBITER_SAVING, a->saving);
 }
 
@@ -78,22 +98,31 @@ static void mark(struct jsl_arbiter_state *state, enum jsl_arbiter_role role,
 		 bool is_unsaved)
 {
 	state->unsaved &= ~(1u << state->dirs[role]);
+	state->precious &= ~(1u << state->dirs[role]);
 	state->unsaved |= (uint32_t)is_unsaved << state->dirs[role];
 }
 
+static void swap(struct jsl_arbiter_state *state, enum jsl_arbiter_role x,
+		 enum jsl_arbiter_role y)
+{
+	uint32_t dir = state->dirs[x];
+
+	state->dirs[x] = state->dirs[y];
+	state->dirs[y] = dir;
+}
+
 /* The spare directory becomes live, and the live one gets the role @aside. */
-static void order_swap(struct jsl_arbiter *a, enum jsl_arbiter_change change,
-		       enum jsl_arbiter_role aside)
+static struct jsl_arbiter_state switched(const struct jsl_arbiter *a,
+					 enum jsl_arbiter_role aside)
 {
 	struct jsl_arbiter_state next = a->state;
 
-	next.dirs[JSL_ARBITER_LIVE] = a->state.dirs[JSL_ARBITER_SPARE];
-	next.dirs[JSL_ARBITER_SPARE] = a->state.dirs[aside];
-	next.dirs[aside] = a->state.dirs[JSL_ARBITER_LIVE];
+	swap(&next, JSL_ARBITER_LIVE, JSL_ARBITER_SPARE);
+	swap(&next, JSL_ARBITER_SPARE, aside);
+	next.causes[next.dirs[aside]] = a->running;
 	mark(&next, JSL_ARBITER_SPARE, false);
 	mark(&next, aside, aside == JSL_ARBITER_REPLACED && a->view.takes_snapshots);
-	next.is_halted &= change != JSL_ARBITER_SWITCHED;
-	order_save(a, change, next);
+	return next;
 }
 
 /*
@@ -102,17 +131,24 @@ static void order_swap(struct jsl_arbiter *a, enum jsl_arbiter_change change,
  */
 static void keep_mirror(const struct jsl_arbiter *a, struct jsl_arbiter_state *next)
 {
-	bool is_command = (a->trial & JSL_ARBITER_COMMAND) != 0;
+	bool is_taken = jsl_arbiter_is_precious(next, JSL_ARBITER_REPLACED);
+	uint32_t dir = next->dirs[JSL_ARBITER_SPARE];
 
-	if (!is_command && (a->was_halted || next->served.number == 0))
+	if (a->running == JSL_STEP_RELEASE && (a->was_halted || !next->is_used))
 		return;
+	next->causes[dir] = a->running;
 	if (a->view.takes_snapshots) {
 		mark(next, JSL_ARBITER_SPARE, true);
-	} else if (a->trial != 0 && !a->was_halted) {
-		next->dirs[JSL_ARBITER_SPARE] = a->state.dirs[JSL_ARBITER_REPLACED];
-		next->dirs[JSL_ARBITER_REPLACED] = a->state.dirs[JSL_ARBITER_SPARE];
+	} else if (a->trial == 0 || a->was_halted ||
+		   (is_taken && a->running == JSL_STEP_COMMAND)) {
+		return;
+	} else {
+		swap(next, JSL_ARBITER_SPARE,
+		     is_taken ? JSL_ARBITER_KEPT : JSL_ARBITER_REPLACED);
 		mark(next, JSL_ARBITER_SPARE, false);
 	}
+	if (is_irreversible(a) && !a->was_halted)
+		next->precious |= 1u << dir;
 }
 
 static void arm(struct jsl_arbiter *a)
@@ -121,109 +157,102 @@ static void arm(struct jsl_arbiter *a)
 	struct jsl_arbiter_state next = a->state;
 
 	a->trial = c != NULL ? c->flags : 0;
+	a->running = (a->trial & JSL_ARBITER_COMMAND) != 0 ? JSL_STEP_COMMAND
+							   : JSL_STEP_RELEASE;
 	a->was_halted = next.is_halted;
+	a->was_precious = next.precious;
+	next.causes[next.dirs[JSL_ARBITER_LIVE]] =
+		a->running; /* for an undo after a crash */
+	next.is_used |= a->running == JSL_STEP_COMMAND;
 	if (is_irreversible(a))
 		keep_mirror(a, &next);
-	next.is_halted |= a->trial == JSL_ARBITER_BACKGROUND && next.served.number != 0 &&
-			  JSL_RULE(V8_HALT);
+	next.is_halted |=
+		a->trial == JSL_ARBITER_BACKGROUND && next.is_used && JSL_RULE(V8_HALT);
 	order_save(a, JSL_ARBITER_ARMED, next);
 }
 
-/* A second release may be the rollback of the first, whose snapshot is then needed. */
-static void vacate_spare(struct jsl_arbiter *a)
+static void vacate_spare(struct jsl_arbiter *a, enum jsl_room room)
 {
 	struct jsl_arbiter_state next = a->state;
 
-	if (!a->view.takes_snapshots || !a->view.has_room ||
-	    jsl_arbiter_is_unsaved(&next, JSL_ARBITER_KEPT)) {
-		mark(&next, JSL_ARBITER_SPARE, false);
-		order_save(a, JSL_ARBITER_GIVEN_UP, next);
-		return;
-	}
-	next.dirs[JSL_ARBITER_SPARE] = a->state.dirs[JSL_ARBITER_KEPT];
-	next.dirs[JSL_ARBITER_KEPT] = a->state.dirs[JSL_ARBITER_SPARE];
-	order_save(a, JSL_ARBITER_SET_ASIDE, next);
+	if (room != JSL_ROOM_GIVE_UP_SPARE)
+		swap(&next, JSL_ARBITER_SPARE, JSL_ARBITER_KEPT);
+	mark(&next, JSL_ARBITER_SPARE, false);
+	order_save(a,
+		   room == JSL_ROOM_SET_ASIDE ? JSL_ARBITER_SET_ASIDE
+					      : JSL_ARBITER_GIVEN_UP,
+		   next);
 }
 
 static void become_idle(struct jsl_arbiter *a)
 {
 	a->phase = JSL_ARBITER_IDLE;
-	a->operation = JSL_ARBITER_NOTHING;
+	a->running = JSL_STEP_NONE;
 }
 
-static void end_transfer(struct jsl_arbiter *a, bool has_succeeded)
+static void end_open_step(struct jsl_arbiter *a, bool has_succeeded)
 {
-	a->transfer.has_ended = true;
-	a->transfer.has_succeeded = has_succeeded;
+	a->open.has_ended = true;
+	a->open.has_succeeded = has_succeeded;
 }
 
 /* The spare directory has a part of an archive, or data that is no longer kept. */
 static void end_import(struct jsl_arbiter *a, bool has_succeeded)
 {
-	end_transfer(a, has_succeeded);
+	end_open_step(a, has_succeeded);
 	order_task(a, JSL_ARBITER_CLEANING, JSL_ARBITER_CLEAR, JSL_ARBITER_SPARE);
 }
 
-/* ---- transfers ---- */
+/* ---- opened steps ---- */
 
-static bool open_transfer(struct jsl_arbiter *a, struct jsl_arbiter_transfer transfer)
+void jsl_arbiter_open(struct jsl_arbiter *a, enum jsl_step_kind kind,
+		      enum jsl_arbiter_role source)
 {
-	if (a->transfer.kind != JSL_ARBITER_NOTHING)
-		return false;
-	a->transfer = transfer;
-	a->transfer.is_abandoned = a->view.access == JSL_ARBITER_DELETED;
-	return true;
+	assert(a->open.kind == JSL_STEP_NONE);
+	a->open = (struct jsl_arbiter_step){.kind = kind,
+					    .source = source,
+					    .is_abandoned = a->view.access ==
+							    JSL_ARBITER_DELETED};
 }
 
-bool jsl_arbiter_export(struct jsl_arbiter *a, enum jsl_arbiter_role source)
+void jsl_arbiter_abandon(struct jsl_arbiter *a)
 {
-	return open_transfer(a, (struct jsl_arbiter_transfer){.kind = JSL_ARBITER_EXPORT,
-							      .source = source});
+	a->open.is_abandoned = true;
 }
 
-bool jsl_arbiter_snapshot(struct jsl_arbiter *a, enum jsl_arbiter_role source)
+/* CLEANING belongs to a step that has ended. */
+static bool runs_open_step(const struct jsl_arbiter *a)
 {
-	return open_transfer(a, (struct jsl_arbiter_transfer){
-					.kind = JSL_ARBITER_SNAPSHOT, .source = source});
-}
-
-bool jsl_arbiter_import(struct jsl_arbiter *a)
-{
-	return open_transfer(a,
-			     (struct jsl_arbiter_transfer){.kind = JSL_ARBITER_IMPORT});
-}
-
-void jsl_arbiter_abandon_transfer(struct jsl_arbiter *a)
-{
-	a->transfer.is_abandoned = true;
-}
-
-/* CLEANING belongs to a transfer that has ended. */
-static bool is_transferring(const struct jsl_arbiter *a)
-{
-	return a->operation >= JSL_ARBITER_EXPORT && a->phase != JSL_ARBITER_CLEANING;
+	return a->running == a->open.kind && a->phase != JSL_ARBITER_CLEANING;
 }
 
 static bool next_finish(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
 {
-	const struct jsl_arbiter_transfer *t = &a->transfer;
+	const struct jsl_arbiter_step *t = &a->open;
 
-	if (t->kind == JSL_ARBITER_NOTHING ||
-	    !(t->has_ended || (t->is_abandoned && !is_transferring(a))))
+	if (t->kind == JSL_STEP_NONE ||
+	    !(t->has_ended || (t->is_abandoned && !runs_open_step(a))))
 		return false;
 	*ret = (struct jsl_arbiter_action){.kind = JSL_ARBITER_FINISH,
-					   .operation = t->kind,
+					   .step = t->kind,
 					   .has_succeeded = t->has_succeeded,
-					   .has_yielded = t->has_yielded};
-	a->transfer = (struct jsl_arbiter_transfer){0};
+					   .has_yielded = t->has_yielded,
+					   .lacks_room = t->lacks_room};
+	a->open = (struct jsl_arbiter_step){0};
 	return true;
 }
 
-/* ---- the ends of steps ---- */
+/* ---- the ends of phases ---- */
+
+static bool keeps_data(const struct jsl_arbiter_state *state)
+{
+	return jsl_arbiter_is_unsaved(state, JSL_ARBITER_KEPT) ||
+	       jsl_arbiter_is_precious(state, JSL_ARBITER_KEPT);
+}
 
 void jsl_arbiter_saved(struct jsl_arbiter *a)
 {
-	bool was_kept = jsl_arbiter_is_unsaved(&a->state, JSL_ARBITER_KEPT);
+	bool was_kept = keeps_data(&a->state);
 
 	assert(a->phase == JSL_ARBITER_SAVING);
 	a->state = a->saving.state;
@@ -232,13 +261,13 @@ void jsl_arbiter_saved(struct jsl_arbiter *a)
 		a->phase = JSL_ARBITER_ON_TRIAL;
 	else if (a->saving.change == JSL_ARBITER_SWITCHED)
 		end_import(a, true);
-	else if (was_kept && !jsl_arbiter_is_unsaved(&a->state, JSL_ARBITER_KEPT))
+	else if (was_kept && !keeps_data(&a->state))
 		order_task(a, JSL_ARBITER_CLEANING, JSL_ARBITER_CLEAR, JSL_ARBITER_KEPT);
 	else
 		become_idle(a);
 }
 
-void jsl_arbiter_step(struct jsl_arbiter *a, enum jsl_volume_step step)
+void jsl_arbiter_reached(struct jsl_arbiter *a, enum jsl_volume_step step)
 {
 	if (a->is_cancelled)
 		return;
@@ -263,19 +292,19 @@ void jsl_arbiter_abandon_pause(struct jsl_arbiter *a)
 
 static void end_mirror(struct jsl_arbiter *a, bool has_succeeded, bool was_cancelled)
 {
-	bool is_retried = a->is_retried && !a->transfer.is_abandoned;
+	bool is_retried = a->is_retried && !a->open.is_abandoned;
 
 	has_succeeded &= !a->is_retried;
 	a->is_retried = false;
-	if (has_succeeded && a->operation == JSL_ARBITER_RELEASE) {
+	if (has_succeeded && jsl_step_is_trial(a->running)) {
 		arm(a);
 	} else if (has_succeeded) {
 		order_task(a, JSL_ARBITER_READING, JSL_ARBITER_READ, JSL_ARBITER_SPARE);
 	} else {
-		if (a->operation == JSL_ARBITER_RELEASE && !was_cancelled)
-			jsl_arbiter__refuse_trials(a);
-		if (arbiter_reads(a) && !is_retried)
-			end_transfer(a, false);
+		if (jsl_step_is_trial(a->running) && !was_cancelled)
+			jsl_arbiter__refuse_trials(a, false);
+		if (jsl_step_reads(a->running) && !is_retried)
+			end_open_step(a, false);
 		become_idle(a);
 	}
 }
@@ -284,10 +313,9 @@ static void end_reading(struct jsl_arbiter *a, bool has_succeeded)
 {
 	struct jsl_arbiter_state next = a->state;
 
-	end_transfer(a, has_succeeded);
-	if (a->operation == JSL_ARBITER_SNAPSHOT &&
-	    (has_succeeded || !JSL_RULE(V6_STORED)))
-		mark(&next, a->transfer.source, false);
+	end_open_step(a, has_succeeded);
+	if (a->running == JSL_STEP_SNAPSHOT && (has_succeeded || !JSL_RULE(V6_STORED)))
+		mark(&next, a->open.source, false);
 	if (next.unsaved != a->state.unsaved)
 		order_save(a, JSL_ARBITER_STORED, next);
 	else
@@ -325,39 +353,102 @@ void jsl_arbiter_task_ended(struct jsl_arbiter *a, bool has_succeeded)
 
 static void yield(struct jsl_arbiter *a)
 {
-	a->transfer.has_yielded = !a->transfer.is_abandoned || a->transfer.has_yielded;
-	a->transfer.is_abandoned = true;
+	a->open.has_yielded = !a->open.is_abandoned || a->open.has_yielded;
+	a->open.is_abandoned = true;
 }
 
-static void begin_transfer(struct jsl_arbiter *a)
+/* A background service that is halted keeps no further copy, and has no undo. */
+static bool needs_mirror(const struct jsl_arbiter *a)
 {
-	a->operation = a->transfer.kind;
-	if (a->operation == JSL_ARBITER_IMPORT) {
-		order_task(a, JSL_ARBITER_EMPTYING, JSL_ARBITER_CLEAR, JSL_ARBITER_SPARE);
-	} else if (a->transfer.source == JSL_ARBITER_LIVE) {
+	return !a->state.is_halted ||
+	       jsl_arbiter__next_trial(a)->flags != JSL_ARBITER_BACKGROUND;
+}
+
+static enum jsl_room room_for_trial(const struct jsl_arbiter *a)
+{
+	return needs_mirror(a) ? jsl_retention_room(&a->state, &a->view,
+						    jsl_arbiter_wanted_trial(a))
+			       : JSL_ROOM_FREE;
+}
+
+bool jsl_arbiter_awaits_upload(const struct jsl_arbiter *a)
+{
+	return jsl_arbiter__next_trial(a) != NULL && !jsl_step_is_trial(a->running) &&
+	       room_for_trial(a) == JSL_ROOM_WAIT;
+}
+
+static bool may_begin_trial(const struct jsl_arbiter *a)
+{
+	return jsl_arbiter__next_trial(a) != NULL && !jsl_arbiter_awaits_upload(a);
+}
+
+static void begin_trial(struct jsl_arbiter *a)
+{
+	enum jsl_room room = room_for_trial(a);
+
+	if (room == JSL_ROOM_NONE) {
+		jsl_arbiter__refuse_trials(a, true);
+	} else if (room != JSL_ROOM_FREE) {
+		vacate_spare(a, room);
+	} else if (needs_mirror(a)) {
+		a->running = jsl_arbiter_wanted_trial(a);
 		order_mirror(a);
-	} else {
-		order_task(a, JSL_ARBITER_READING, JSL_ARBITER_READ, a->transfer.source);
+	} else if (a->holder == NULL) {
+		arm(a);
 	}
 }
 
-static bool needs_spare(const struct jsl_arbiter *a)
+static void run_open_step(struct jsl_arbiter *a)
 {
-	return jsl_arbiter__next_trial(a) != NULL ||
-	       (a->transfer.kind != JSL_ARBITER_NOTHING &&
-		a->transfer.source == JSL_ARBITER_LIVE);
+	a->running = a->open.kind;
+	if (jsl_step_replaces(a->running))
+		order_task(a, JSL_ARBITER_EMPTYING, JSL_ARBITER_CLEAR, JSL_ARBITER_SPARE);
+	else if (a->open.source == JSL_ARBITER_LIVE)
+		order_mirror(a);
+	else
+		order_task(a, JSL_ARBITER_READING, JSL_ARBITER_READ, a->open.source);
 }
 
-/* True if a release has taken the unsaved data away for which a snapshot has waited. */
+static void begin_open_step(struct jsl_arbiter *a)
+{
+	enum jsl_room room =
+		a->open.source == JSL_ARBITER_LIVE
+			? jsl_retention_room(&a->state, &a->view, a->open.kind)
+			: JSL_ROOM_FREE;
+
+	a->open.lacks_room = room == JSL_ROOM_NONE;
+	if (room == JSL_ROOM_FREE)
+		run_open_step(a);
+	else if (room == JSL_ROOM_WAIT)
+		yield(a);
+	else if (room == JSL_ROOM_NONE)
+		end_open_step(a, false);
+	else
+		vacate_spare(a, room);
+}
+
+/* True if a trial has moved or dropped the copy for which a step has waited. */
 static bool lacks_source(const struct jsl_arbiter *a)
 {
-	return a->transfer.kind == JSL_ARBITER_SNAPSHOT &&
-	       a->transfer.source != JSL_ARBITER_LIVE &&
-	       !jsl_arbiter_is_unsaved(&a->state, a->transfer.source);
+	enum jsl_arbiter_role source = a->open.source;
+
+	if (a->open.kind == JSL_STEP_SNAPSHOT)
+		return source != JSL_ARBITER_LIVE &&
+		       !jsl_arbiter_is_unsaved(&a->state, source);
+	return (source == JSL_ARBITER_SPARE || source == JSL_ARBITER_KEPT) &&
+	       source != jsl_arbiter_previous(&a->state);
+}
+
+static void accept_data(struct jsl_arbiter *a)
+{
+	struct jsl_arbiter_state next = a->state;
+
+	next.precious &= next.unsaved;
+	order_save(a, JSL_ARBITER_SETTLED, next);
 }
 
 /* A killed worker may have left a task, so nothing begins before the lock is free. */
-static void begin_operation(struct jsl_arbiter *a)
+static void begin_step(struct jsl_arbiter *a)
 {
 	if (a->is_locked)
 		return;
@@ -365,15 +456,16 @@ static void begin_operation(struct jsl_arbiter *a)
 		if (a->holder == NULL)
 			order(a, JSL_ARBITER_DESTROYED,
 			      (struct jsl_arbiter_action){.kind = JSL_ARBITER_DESTROY});
-	} else if (needs_spare(a) &&
-		   jsl_arbiter_is_unsaved(&a->state, JSL_ARBITER_SPARE) &&
-		   JSL_RULE(V6_VACATE)) {
-		vacate_spare(a);
-	} else if (jsl_arbiter__next_trial(a) != NULL) {
-		a->operation = JSL_ARBITER_RELEASE;
-		order_mirror(a);
-	} else if (a->transfer.kind != JSL_ARBITER_NOTHING) {
-		begin_transfer(a);
+	} else if (may_begin_trial(a)) {
+		begin_trial(a);
+	} else if (arbiter_must_accept_data(a) && jsl_arbiter__next_start(a) != NULL) {
+		accept_data(a);
+	} else if (a->open.kind != JSL_STEP_NONE) {
+		begin_open_step(a);
+	} else if (a->view.is_mirror_oversized &&
+		   !jsl_arbiter_is_unsaved(&a->state, JSL_ARBITER_SPARE)) {
+		a->view.is_mirror_oversized = false;
+		order_task(a, JSL_ARBITER_CLEANING, JSL_ARBITER_CLEAR, JSL_ARBITER_SPARE);
 	}
 }
 
@@ -381,9 +473,9 @@ static bool is_needed(const struct jsl_arbiter *a)
 {
 	if (a->is_retried)
 		return false;
-	if (a->operation == JSL_ARBITER_RELEASE)
+	if (jsl_step_is_trial(a->running))
 		return jsl_arbiter__next_trial(a) != NULL;
-	return !a->transfer.is_abandoned;
+	return !a->open.is_abandoned;
 }
 
 /* True if nothing writes to the live directory, so the mirror task may continue. */
@@ -402,8 +494,7 @@ static void review_task(struct jsl_arbiter *a)
 
 	if (a->is_cancelled)
 		return;
-	if (a->operation == JSL_ARBITER_SNAPSHOT && jsl_arbiter__next_trial(a) != NULL &&
-	    JSL_RULE(V6_YIELD))
+	if (a->running == JSL_STEP_SNAPSHOT && may_begin_trial(a) && JSL_RULE(V6_YIELD))
 		yield(a);
 	if (!is_needed(a))
 		cancel_task(a);
@@ -419,11 +510,13 @@ static void pass_trial(struct jsl_arbiter *a)
 
 	if (!is_irreversible(a))
 		keep_mirror(a, &next);
-	if ((a->trial & JSL_ARBITER_COMMAND) == 0) {
+	if (a->running == JSL_STEP_RELEASE) {
 		next.history = a->view.history;
 		next.served = a->holder->revision;
 		next.is_halted = false;
+		next.is_used = true;
 	}
+	next.precious = next.is_halted ? next.precious : 0;
 	order_save(a, JSL_ARBITER_SETTLED, next);
 }
 
@@ -436,25 +529,41 @@ static void review_trial(struct jsl_arbiter *a)
 	} else if (arbiter_has_writer(a)) {
 		return;
 	} else if (a->is_touched && next.has_undo && JSL_RULE(V4_UNDO)) {
-		order_swap(a, JSL_ARBITER_UNDONE, JSL_ARBITER_DISCARDED);
+		order_save(a, JSL_ARBITER_UNDONE, switched(a, JSL_ARBITER_DISCARDED));
 	} else if (a->is_touched || jsl_arbiter__armed_trial(a) == NULL) {
 		next.is_halted &= a->is_touched || a->was_halted;
+		next.precious &= a->is_touched ? UINT32_MAX : a->was_precious;
 		order_save(a, JSL_ARBITER_SETTLED, next);
 	}
 }
 
+/* V9: the data of a failed release does not take the place of the last good data. */
+static void order_switch(struct jsl_arbiter *a)
+{
+	bool is_taken = jsl_arbiter_is_precious(&a->state, JSL_ARBITER_REPLACED) &&
+			JSL_RULE(V9_REPLACED);
+	struct jsl_arbiter_state next =
+		switched(a, is_taken ? JSL_ARBITER_DISCARDED : JSL_ARBITER_REPLACED);
+
+	next.is_halted = false;
+	next.precious = 0;
+	/* The target of a move takes no snapshots during its restore. */
+	next.is_used |= a->running == JSL_STEP_IMPORT || a->view.takes_snapshots;
+	order_save(a, JSL_ARBITER_SWITCHED, next);
+}
+
 static void review_switch(struct jsl_arbiter *a)
 {
-	if (a->transfer.is_abandoned)
+	if (a->open.is_abandoned)
 		end_import(a, false);
 	else if (!arbiter_has_writer(a) || !JSL_RULE(V4_SWITCH))
-		order_swap(a, JSL_ARBITER_SWITCHED, JSL_ARBITER_REPLACED);
+		order_switch(a);
 }
 
 static void review(struct jsl_arbiter *a)
 {
 	switch (a->phase) {
-	case JSL_ARBITER_IDLE: begin_operation(a); break;
+	case JSL_ARBITER_IDLE: begin_step(a); break;
 	case JSL_ARBITER_ON_TRIAL: review_trial(a); break;
 	case JSL_ARBITER_FILLED: review_switch(a); break;
 	case JSL_ARBITER_SAVING:
@@ -473,10 +582,11 @@ static bool take_due(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
 
 bool jsl_arbiter_next(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
 {
-	if (!a->transfer.has_ended && lacks_source(a) && JSL_RULE(V6_SOURCE))
+	if (!a->open.has_ended && lacks_source(a) && JSL_RULE(V6_SOURCE))
 		yield(a);
 	if (take_due(a, ret) || next_finish(a, ret) || jsl_arbiter__next_order(a, ret))
 		return true;
 	review(a);
-	return take_due(a, ret) || jsl_arbiter__next_grant(a, ret);
+	return take_due(a, ret) || next_finish(a, ret) ||
+	       jsl_arbiter__next_order(a, ret) || jsl_arbiter__next_grant(a, ret);
 }

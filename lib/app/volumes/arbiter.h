@@ -4,8 +4,8 @@
 
 /*
  * The state machine of one volume on its worker (V2, V4). It grants the volume to one
- * instance at a time, and runs one operation at a time: a release, an export, a
- * snapshot, an import or the deletion. This is a core: it has no I/O and no clock.
+ * instance at a time, and gives the directories to one step at a time. This is a core: it
+ * has no I/O and no clock.
  *
  * The caller reports an event, and then takes actions from jsl_arbiter_next() until there
  * is none. It may report further events between two actions.
@@ -21,7 +21,8 @@
  * A command is a trial too, and passes when it exits. The trial of a background service
  * has no undo, and *halts* the previous revision instead (V8).
  *
- * The data from before a release or an import is *unsaved* until a snapshot has it (V6).
+ * The data from before a trial or an import is *unsaved* until a snapshot has it (V6).
+ * retention.h decides what happens to it if a step needs its directory.
  */
 
 #include <stdbool.h>
@@ -29,6 +30,7 @@
 
 #include <jsl/volume.h>
 
+#include "app/volumes/step.h"
 #include "base/list.h"
 
 /** A volume has five directories with the numbers 0 to 4, which swap these roles. */
@@ -50,9 +52,16 @@ struct jsl_arbiter_revision {
 /** What survives a crash. */
 struct jsl_arbiter_state {
 	uint32_t dirs[JSL_ARBITER_ROLES];
-	bool has_undo;	  /* the spare directory has the data from before a trial */
-	bool is_halted;	  /* the revision `served` must not start without a trial */
+	bool has_undo;	/* the spare directory has the data from before a trial */
+	bool is_halted; /* the revision `served` must not start without a trial */
+	bool is_used; /* the live data is neither empty nor just as a move has brought it
+		       */
 	uint32_t unsaved; /* a bit for the number of each such directory */
+	/* Likewise for the unsaved copies from before unfinished trials without an undo
+	 * (V9). */
+	uint32_t precious;
+	/* By number: the step that has set each directory aside; NONE: unknown. */
+	enum jsl_step_kind causes[JSL_ARBITER_ROLES];
 	uint64_t history;
 	struct jsl_arbiter_revision served; /* the last one that was admitted */
 };
@@ -64,6 +73,15 @@ static inline bool jsl_arbiter_is_unsaved(const struct jsl_arbiter_state *state,
 {
 	return (state->unsaved >> state->dirs[role] & 1) != 0;
 }
+
+static inline bool jsl_arbiter_is_precious(const struct jsl_arbiter_state *state,
+					   enum jsl_arbiter_role role)
+{
+	return (state->precious >> state->dirs[role] & 1) != 0;
+}
+
+/** The role of the only copy from before the halt, or ROLES. */
+enum jsl_arbiter_role jsl_arbiter_previous(const struct jsl_arbiter_state *state);
 
 /** The worker's access to the volume. */
 enum jsl_arbiter_access {
@@ -80,7 +98,10 @@ struct jsl_arbiter_view {
 	uint64_t history;
 	struct jsl_arbiter_revision newest;
 	bool takes_snapshots;
-	bool has_room; /* on the disk, for another copy of the data */
+	bool has_room;		  /* on the disk, for another copy of the data */
+	bool is_mirror_oversized; /* most of its data has been deleted from the volume */
+	bool is_failing;	  /* the repository takes no unsaved data */
+	bool is_stalled; /* an upload makes no progress, but has not failed yet */
 };
 
 /** These flags change the trial of a claim (V8). */
@@ -98,15 +119,7 @@ struct jsl_arbiter_claim {
 
 	/* Private. */
 	struct jsl_list link;
-	bool is_ready, is_admitted, is_evicted;
-};
-
-enum jsl_arbiter_operation {
-	JSL_ARBITER_NOTHING,
-	JSL_ARBITER_RELEASE,
-	JSL_ARBITER_EXPORT,
-	JSL_ARBITER_SNAPSHOT, /* an export that yields to a release */
-	JSL_ARBITER_IMPORT,
+	bool is_ready, is_admitted, is_evicted, lacks_room;
 };
 
 /** What a SAVE changes. */
@@ -124,44 +137,45 @@ enum jsl_arbiter_action_kind {
 	/* For .claim, which stays with the arbiter until jsl_arbiter_drop(). */
 	JSL_ARBITER_GRANT = 1, /* start it on .dir; then jsl_arbiter_ready() */
 	JSL_ARBITER_ADMIT,     /* it may take calls, or report the end of its command */
-	JSL_ARBITER_REFUSE,    /* end it, for the access, the last task or .is_halted */
-	JSL_ARBITER_EVICT,     /* stop it for .operation, or else for the access */
+	JSL_ARBITER_REFUSE,    /* end it, for the access, the last task or a flag */
+	JSL_ARBITER_EVICT,     /* stop it for .step, or else for the access */
 	JSL_ARBITER_PAUSE,     /* then jsl_arbiter_paused() */
 	JSL_ARBITER_UNPAUSE,
 
 	/* Call jsl_arbiter_unlocked() when no process of any sandbox or task is left. */
 	JSL_ARBITER_AWAIT_LOCK,
 	/*
-	 * Store .state atomically and durably, however many tries it takes. Then call
+	 * Store .state atomically and durably, however many tries it takes. With
+	 * .needs_sync, make the live directory durable first. Then call
 	 * jsl_arbiter_saved().
 	 */
 	JSL_ARBITER_SAVE,
 
 	/* Tasks as in jsl/volume.h. Each ends with jsl_arbiter_task_ended(). */
-	JSL_ARBITER_MIRROR, /* from .dir to .mirror, with jsl_arbiter_step() */
+	JSL_ARBITER_MIRROR, /* from .dir to .mirror, with jsl_arbiter_reached() */
 	JSL_ARBITER_READ,   /* export .dir, or store it as a snapshot */
 	JSL_ARBITER_FILL,   /* import into .dir */
 	JSL_ARBITER_CLEAR,  /* empty .dir */
 	JSL_ARBITER_CONTINUE,
 	JSL_ARBITER_CANCEL,
 
-	JSL_ARBITER_FINISH,  /* the transfer has ended, and .has_succeeded or not */
+	JSL_ARBITER_FINISH,  /* the opened step has ended, and .has_succeeded or not */
 	JSL_ARBITER_DESTROY, /* remove the volume; this is the last action */
 };
 
 struct jsl_arbiter_action {
 	enum jsl_arbiter_action_kind kind;
 	struct jsl_arbiter_claim *claim;
-	enum jsl_arbiter_operation operation;
-	unsigned flags; /* EVICT: those of the claim that waits for a trial */
+	enum jsl_step_kind step;
 	uint32_t dir, mirror;
 	struct jsl_arbiter_state state;
 	enum jsl_arbiter_change change;
-	bool has_succeeded, is_halted;
-	bool has_yielded; /* FINISH: a snapshot was cancelled for a release */
+	bool needs_sync, has_succeeded, is_halted;
+	bool has_yielded; /* FINISH: another step must come first */
+	bool lacks_room;  /* FINISH, REFUSE: it would have cost a copy that must stay */
 };
 
-/** The steps of the operations; see arbiter.c. */
+/** The phases of the steps; see arbiter.c. */
 enum jsl_arbiter_phase {
 	JSL_ARBITER_IDLE,
 	JSL_ARBITER_PREPARING,
@@ -179,31 +193,33 @@ enum jsl_arbiter_phase {
 	JSL_ARBITER_DESTROYED,
 };
 
-/** The caller may read `state`, `holder`, `operation` and `trial`. */
+/** The caller may read `state`, `holder`, `running` and `trial`. */
 struct jsl_arbiter {
 	struct jsl_arbiter_state state; /* as on the disk */
 	struct jsl_arbiter_claim *holder;
-	enum jsl_arbiter_operation operation;
+	enum jsl_step_kind running;
 	unsigned trial; /* the flags of the claim for which the last trial was armed */
 
 	struct jsl_arbiter_view view;
 	struct jsl_list claims;	  /* that wait, the oldest first */
 	struct jsl_list refusals; /* claims that need a REFUSE */
 	enum jsl_arbiter_phase phase;
-	struct jsl_arbiter_action due; /* the next action of the operation, or 0 */
+	struct jsl_arbiter_action due; /* the next action of the step, or 0 */
 	struct jsl_arbiter_action saving;
 
 	bool is_locked, awaits_lock; /* processes other than the holder's may be left */
 	bool is_pause_ordered, is_paused;
 	bool is_touched;	       /* a trial may have changed the live directory */
 	bool was_halted;	       /* before that trial */
+	uint32_t was_precious;	       /* likewise */
 	bool is_cancelled, is_retried; /* of the running task */
 
-	struct jsl_arbiter_transfer {
-		enum jsl_arbiter_operation kind; /* NOTHING: none is open */
+	/* It runs when no trial does. */
+	struct jsl_arbiter_step {
+		enum jsl_step_kind kind; /* NONE: no step is open */
 		enum jsl_arbiter_role source;
-		bool is_abandoned, has_ended, has_succeeded, has_yielded;
-	} transfer;
+		bool is_abandoned, has_ended, has_succeeded, has_yielded, lacks_room;
+	} open;
 };
 
 /**
@@ -217,6 +233,11 @@ void jsl_arbiter_set_view(struct jsl_arbiter *a, const struct jsl_arbiter_view *
 
 /** True if a background service stays stopped after a failed trial (V8). */
 bool jsl_arbiter_is_halted(const struct jsl_arbiter *a);
+
+/** The trial that a claim waits for, or NONE. */
+enum jsl_step_kind jsl_arbiter_wanted_trial(const struct jsl_arbiter *a);
+/** True if that trial cannot begin before unsaved data has a snapshot. */
+bool jsl_arbiter_awaits_upload(const struct jsl_arbiter *a);
 
 /* ---- instances ---- */
 
@@ -232,21 +253,22 @@ void jsl_arbiter_paused(struct jsl_arbiter *a);
 /** The pause has lasted too long, so the mirror task begins again. */
 void jsl_arbiter_abandon_pause(struct jsl_arbiter *a);
 
-/* ---- transfers. Each gets one FINISH ---- */
+/* ---- the steps other than trials. Each gets one FINISH ---- */
 
-/** These return false if another transfer is open. */
-bool jsl_arbiter_export(struct jsl_arbiter *a, enum jsl_arbiter_role source);
-/** @source is the live directory, or an unsaved one. */
-bool jsl_arbiter_snapshot(struct jsl_arbiter *a, enum jsl_arbiter_role source);
-bool jsl_arbiter_import(struct jsl_arbiter *a);
+/**
+ * Only one step may be open. @source is the directory to read; a snapshot needs the live
+ * one or an unsaved one. A step that replaces the data has the source LIVE.
+ */
+void jsl_arbiter_open(struct jsl_arbiter *a, enum jsl_step_kind kind,
+		      enum jsl_arbiter_role source);
 /** An import that is already switching the directories still succeeds. */
-void jsl_arbiter_abandon_transfer(struct jsl_arbiter *a);
+void jsl_arbiter_abandon(struct jsl_arbiter *a);
 
 /* ---- the disk ---- */
 
 void jsl_arbiter_unlocked(struct jsl_arbiter *a);
 void jsl_arbiter_saved(struct jsl_arbiter *a);
-void jsl_arbiter_step(struct jsl_arbiter *a, enum jsl_volume_step step);
+void jsl_arbiter_reached(struct jsl_arbiter *a, enum jsl_volume_step step);
 void jsl_arbiter_task_ended(struct jsl_arbiter *a, bool has_succeeded);
 
 #endif

@@ -4,7 +4,7 @@
 
 /*
  * The two halves of an arbiter. claims.c decides which instance has the volume, and obeys
- * the phase of the operation. arbiter.c moves the operations from phase to phase.
+ * the phase of the step. arbiter.c moves the steps from phase to phase.
  */
 
 #include "app/volumes/arbiter.h"
@@ -15,12 +15,6 @@ static inline bool arbiter_has_writer(const struct jsl_arbiter *a)
 	return a->holder != NULL || a->is_locked;
 }
 
-/** True if the operation reads a copy of the data, while the writer continues. */
-static inline bool arbiter_reads(const struct jsl_arbiter *a)
-{
-	return a->operation == JSL_ARBITER_EXPORT || a->operation == JSL_ARBITER_SNAPSHOT;
-}
-
 /** True if the writer must stand still in this phase, instead of stopping. */
 static inline bool arbiter_needs_pause(const struct jsl_arbiter *a)
 {
@@ -28,10 +22,21 @@ static inline bool arbiter_needs_pause(const struct jsl_arbiter *a)
 		return false;
 	if (a->phase == JSL_ARBITER_AT_BARRIER)
 		return true;
-	return arbiter_reads(a) &&
+	return jsl_step_reads(a->running) &&
 	       (a->phase == JSL_ARBITER_QUIETING || a->phase == JSL_ARBITER_FINISHING);
 }
 
+/**
+ * Without snapshots, the copy from before an interrupted command is precious only until
+ * the service starts again, because later copies then have work that it has acknowledged.
+ */
+static inline bool arbiter_must_accept_data(const struct jsl_arbiter *a)
+{
+	return !a->state.is_halted && (a->state.precious & ~a->state.unsaved) != 0;
+}
+
+/** The waiting claim of the revision that has last served, or NULL. */
+struct jsl_arbiter_claim *jsl_arbiter__next_start(const struct jsl_arbiter *a);
 /** The waiting claim that should get the next trial, or NULL. */
 struct jsl_arbiter_claim *jsl_arbiter__next_trial(const struct jsl_arbiter *a);
 /** The same, if the armed trial suits that claim. */
@@ -39,8 +44,8 @@ struct jsl_arbiter_claim *jsl_arbiter__armed_trial(const struct jsl_arbiter *a);
 
 /** True if the holder on trial has earned its admission. */
 bool jsl_arbiter__has_passed(const struct jsl_arbiter *a);
-/** No trial is possible, because the mirror has failed. */
-void jsl_arbiter__refuse_trials(struct jsl_arbiter *a);
+/** No trial is possible, because the mirror has failed or has no directory. */
+void jsl_arbiter__refuse_trials(struct jsl_arbiter *a, bool lacks_room);
 /** Take the next action for the holder or a refused claim. Returns false without one. */
 bool jsl_arbiter__next_order(struct jsl_arbiter *a, struct jsl_arbiter_action *ret);
 /** Take the next GRANT. Returns false if there is none. */

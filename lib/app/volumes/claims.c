@@ -69,6 +69,15 @@ struct jsl_arbiter_claim *jsl_arbiter__next_trial(const struct jsl_arbiter *a)
 	return next;
 }
 
+enum jsl_step_kind jsl_arbiter_wanted_trial(const struct jsl_arbiter *a)
+{
+	const struct jsl_arbiter_claim *c = jsl_arbiter__next_trial(a);
+
+	if (c == NULL)
+		return JSL_STEP_NONE;
+	return is_command(c) ? JSL_STEP_COMMAND : JSL_STEP_RELEASE;
+}
+
 struct jsl_arbiter_claim *jsl_arbiter__armed_trial(const struct jsl_arbiter *a)
 {
 	struct jsl_arbiter_claim *c = jsl_arbiter__next_trial(a);
@@ -92,7 +101,7 @@ bool jsl_arbiter__has_passed(const struct jsl_arbiter *a)
 
 void jsl_arbiter_claim(struct jsl_arbiter *a, struct jsl_arbiter_claim *c)
 {
-	c->is_ready = c->is_admitted = c->is_evicted = false;
+	c->is_ready = c->is_admitted = c->is_evicted = c->lacks_room = false;
 	jsl_list_push_back(&a->claims, &c->link);
 }
 
@@ -130,11 +139,12 @@ void jsl_arbiter_unlocked(struct jsl_arbiter *a)
 	a->is_locked = a->awaits_lock = false;
 }
 
-void jsl_arbiter__refuse_trials(struct jsl_arbiter *a)
+void jsl_arbiter__refuse_trials(struct jsl_arbiter *a, bool lacks_room)
 {
 	jsl_list_foreach_safe (it, &a->claims) {
 		if (!needs_trial(a, claim_of(it)))
 			continue;
+		claim_of(it)->lacks_room = lacks_room;
 		jsl_list_remove(it);
 		jsl_list_push_back(&a->refusals, it);
 	}
@@ -148,9 +158,8 @@ static bool is_in_the_way(const struct jsl_arbiter *a)
 
 	switch (a->phase) {
 	case JSL_ARBITER_QUIETING:
-		return a->operation == JSL_ARBITER_RELEASE && !a->is_cancelled &&
-		       next != NULL;
-	case JSL_ARBITER_FILLED: return !a->transfer.is_abandoned;
+		return jsl_step_is_trial(a->running) && !a->is_cancelled && next != NULL;
+	case JSL_ARBITER_FILLED: return !a->open.is_abandoned;
 	case JSL_ARBITER_ON_TRIAL:
 		/* A committed revision that hangs must not delay its repair. */
 		return !a->holder->is_candidate && !is_command(a->holder) &&
@@ -171,12 +180,12 @@ static bool next_for_holder(struct jsl_arbiter *a, struct jsl_arbiter_action *re
 		a->is_paused = false;
 		ret->kind = a->is_pause_ordered ? JSL_ARBITER_PAUSE : JSL_ARBITER_UNPAUSE;
 	} else if (!c->is_evicted && (is_closed || is_in_the_way(a))) {
-		const struct jsl_arbiter_claim *next = jsl_arbiter__next_trial(a);
-
 		c->is_evicted = true;
-		ret->flags = next != NULL ? next->flags : 0;
 		ret->kind = JSL_ARBITER_EVICT;
-		ret->operation = is_closed ? JSL_ARBITER_NOTHING : a->operation;
+		if (!is_closed)
+			ret->step = jsl_step_replaces(a->running)
+					    ? a->running
+					    : jsl_arbiter_wanted_trial(a);
 	} else if (!c->is_admitted && !c->is_evicted &&
 		   (!a->is_touched ||
 		    (a->phase == JSL_ARBITER_SAVING && !JSL_RULE(V4_DURABLE)))) {
@@ -199,7 +208,7 @@ static void refuse_halted(struct jsl_arbiter *a)
 
 bool jsl_arbiter_is_halted(const struct jsl_arbiter *a)
 {
-	return a->state.is_halted && a->operation != JSL_ARBITER_RELEASE;
+	return a->state.is_halted && !jsl_step_is_trial(a->running);
 }
 
 bool jsl_arbiter__next_order(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)
@@ -215,6 +224,7 @@ bool jsl_arbiter__next_order(struct jsl_arbiter *a, struct jsl_arbiter_action *r
 		*ret = (struct jsl_arbiter_action){
 			.kind = JSL_ARBITER_REFUSE,
 			.claim = claim_of(it),
+			.lacks_room = claim_of(it)->lacks_room,
 			.is_halted = is_ordinary(a, claim_of(it)) && a->state.is_halted};
 		return true;
 	}
@@ -226,7 +236,7 @@ bool jsl_arbiter__next_order(struct jsl_arbiter *a, struct jsl_arbiter_action *r
 	return a->holder != NULL && next_for_holder(a, ret);
 }
 
-/* True if the operation does not mind a writer in this phase. */
+/* True if the step does not mind a writer in this phase. */
 static bool allows_writer(const struct jsl_arbiter *a)
 {
 	switch (a->phase) {
@@ -236,22 +246,28 @@ static bool allows_writer(const struct jsl_arbiter *a)
 	case JSL_ARBITER_EMPTYING:
 	case JSL_ARBITER_FILLING:
 	case JSL_ARBITER_CLEANING: return true;
-	case JSL_ARBITER_SYNCING: return arbiter_reads(a);
+	case JSL_ARBITER_SYNCING: return jsl_step_reads(a->running);
 	default: return false;
 	}
+}
+
+struct jsl_arbiter_claim *jsl_arbiter__next_start(const struct jsl_arbiter *a)
+{
+	if (a->view.access != JSL_ARBITER_OPEN || a->state.is_halted)
+		return NULL;
+	jsl_list_foreach (it, &a->claims)
+		if (is_ordinary(a, claim_of(it)))
+			return claim_of(it);
+	return NULL;
 }
 
 static struct jsl_arbiter_claim *choose(const struct jsl_arbiter *a)
 {
 	if (a->phase == JSL_ARBITER_ON_TRIAL)
 		return a->is_touched ? NULL : jsl_arbiter__armed_trial(a);
-	if (a->view.access != JSL_ARBITER_OPEN || a->state.is_halted ||
-	    (!allows_writer(a) && JSL_RULE(V2_PHASE)))
+	if (arbiter_must_accept_data(a) || (!allows_writer(a) && JSL_RULE(V2_PHASE)))
 		return NULL;
-	jsl_list_foreach (it, &a->claims)
-		if (is_ordinary(a, claim_of(it)))
-			return claim_of(it);
-	return NULL;
+	return jsl_arbiter__next_start(a);
 }
 
 bool jsl_arbiter__next_grant(struct jsl_arbiter *a, struct jsl_arbiter_action *ret)

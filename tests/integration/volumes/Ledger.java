@@ -20,6 +20,10 @@ public class Ledger {
 
 	public static void main(String[] args) throws Exception {
 		Files.createDirectories(DATA);
+		if (args[0].equals("command")) {
+			List.of(args).subList(1, args.length).forEach(row -> append("rows", row));
+			return;
+		}
 		migrate(List.of(args));
 		Runtime.getRuntime().addShutdownHook(new Thread(() -> append("hooks", args[0])));
 		var address = new InetSocketAddress(Integer.parseInt(System.getenv("PORT")));

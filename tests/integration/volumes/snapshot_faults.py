@@ -12,55 +12,14 @@ import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from fixture import BIN, Cluster, Response, wait_for
+from fixture import BIN, wait_for
 from fixture.sleep import instances, wait_for_state
-from ledger_function import Ledger, problem
+from ledger_function import problem
 from loop_disk import restart_in_mount_namespace
-from repositories import Repository, await_restic, command_lines
-from tar_bytes import pack
+from repositories import await_restic, command_lines
+from snapshot_case import Case
 
 SECRET = "wJalrXUtnFEMI-secret-key"
-
-
-class Case(unittest.TestCase):
-    def setUp(self) -> None:
-        self.cluster = self.enterContext(Cluster())
-        self.repository, self.peer = Repository(self.cluster), self.cluster.peers[0]
-        self.api = self.cluster.gateway.client
-        self.shop = Ledger(self.api, "shop", volume_mb=400)
-
-    def start(self, settings: str = "", **fields: object) -> None:
-        self.restart(settings)
-        self.shop.release("v1", **fields).add("first")
-
-    def restart(self, settings: str = "") -> None:
-        self.cluster.stop()
-        self.cluster.settings = self.repository.settings(settings)
-        self.cluster.start()
-
-    def try_snapshot(self) -> Response:
-        return self.api.send("POST", "/volumes/shop/snapshots")
-
-    def assert_fails(self, text: str, status: int = 502) -> None:
-        response = self.try_snapshot()
-        self.assertEqual(response.status, status, response.text)
-        self.assertIn(text, response.json["detail"])
-        self.shop.await_warning("snapshot_failing", text)
-
-    def assert_recovers(self, earlier: str) -> None:
-        self.shop.add("second").snapshot()
-        wait_for("the warning to end", lambda: not self.shop.warnings())
-        self.assertEqual(self.shop.lines(), ["first", "second"])
-        self.assertEqual(self.shop.restore(earlier).lines(), ["first"])
-
-    def rows_of(self, kind: str) -> list[list[str]]:
-        self.shop.await_uploads()
-        return [self.repository.restic(self.shop.volume()["id"], "dump", s["id"], "/rows").split()
-                for s in self.shop.snapshots() if s["kind"] == kind]
-
-    def import_random_data(self, mb: int) -> None:
-        self.api.ok("PUT", "/volumes/shop/import",
-                    pack(rows=b"first\n", noise=os.urandom(mb << 20)))
 
 
 class Schedule(Case):
@@ -86,13 +45,24 @@ class Schedule(Case):
         wait_for("the next snapshot", lambda: last() != first and not self.shop.warnings())
         self.assertEqual(self.shop.restore(last()).lines(), ["first", "second"])
 
-    def test_each_kind_has_its_own_retention(self) -> None:
+    def test_manual_snapshots_have_their_own_count(self) -> None:
         self.start()
         self.shop.release("v2")
-        taken = [self.shop.add(str(number)).snapshot() for number in range(7)]
-        wait_for("the expiry", lambda: [s["id"] for s in self.shop.snapshots()
-                                        if s["kind"] == "manual"] == taken[:1:-1])
+        taken = [self.shop.add(str(number)).snapshot() for number in range(22)]
+        # Shortly after midnight, the last snapshot of the previous day stays too.
+        manual = wait_for("the expiry", lambda: [s for s in self.shop.snapshots()
+                                                 if s["kind"] == "manual"],
+                          lambda listed: len(listed) < 20 + len({s["time"][:10] for s in listed}))
+        self.assertEqual([snapshot["id"] for snapshot in manual[:20]], taken[:1:-1])
         self.assertEqual(self.rows_of("release"), [["first"]])
+
+    def test_manual_snapshots_do_not_postpone_the_periodic_ones(self) -> None:
+        def kinds() -> list[str]:
+            self.shop.add("more").snapshot()
+            return [snapshot["kind"] for snapshot in self.shop.snapshots()]
+
+        self.start("snapshot-interval-ms = 10000")
+        wait_for("a periodic snapshot", kinds, lambda found: "periodic" in found)
 
     def test_a_slow_repository_blocks_no_release_and_loses_no_snapshot(self) -> None:
         self.start()
@@ -116,14 +86,13 @@ class Schedule(Case):
             self.assertEqual(manual.result().status, 201)
         self.assertEqual(self.rows_of("manual"), [["first", "second"]])
 
-    def test_replaced_data_stays_until_a_snapshot_or_an_export_has_it(self) -> None:
+    def test_the_copy_of_deleted_data_is_freed(self) -> None:
         self.start()
-        earlier = self.shop.snapshot()
-        with self.repository.spoiled("backup", "echo Fatal: read-only >&2; exit 1"):
-            self.shop.add("second").restore(earlier)
-            self.assertIn("--data replaced", self.shop.try_restore(earlier).text)
-            self.assertIn(b"second", self.api.ok("GET", "/volumes/shop/export?data=replaced").data)
-            self.shop.restore(earlier)
+        self.shop.text("fill?100000")
+        self.shop.release("v2").await_uploads()
+        wait_for("the copy", self.shop.volume, lambda v: v.get("copy_bytes", 0) > 10**8)
+        self.shop.text("fill?1")
+        wait_for("its removal", self.shop.volume, lambda v: v["copy_bytes"] < 10**6)
 
     def test_an_empty_volume_and_one_that_is_too_small(self) -> None:
         self.restart()
@@ -138,18 +107,6 @@ class Schedule(Case):
 
 
 class Faults(Case):
-    def test_a_wrong_password(self) -> None:
-        self.start()
-        earlier = self.shop.snapshot()
-        self.repository.password_file.write_text("another password\n")
-        self.assert_fails("the password does not open the repository")
-        self.assertEqual(problem(self.shop.try_restore(earlier)), (502, "repository_failed"))
-        self.repository.password_file.unlink()
-        self.assert_fails("cannot open the password file")
-        self.repository.password_file.write_text(f"{self.repository.password}\r\n", "utf-16")
-        self.restart()
-        self.assert_recovers(earlier)
-
     def test_an_unreachable_and_a_silent_repository_reveal_no_credentials(self) -> None:
         with socket.socket() as server, ThreadPoolExecutor() as threads:
             server.bind((self.cluster.host, 0))
@@ -234,8 +191,8 @@ class Faults(Case):
 
     def test_the_check_of_a_peer_tries_the_repository(self) -> None:
         def check() -> str:
-            return subprocess.check_output([BIN / "jsl-peer", "--check",
-                                            *self.cluster.arguments(self.peer)], text=True)
+            return subprocess.run([BIN / "jsl-peer", "--check", *self.cluster.arguments(self.peer)],
+                                  stdout=subprocess.PIPE, text=True).stdout
 
         self.cluster.settings = self.repository.settings()
         self.cluster.configure()

@@ -75,7 +75,7 @@ static void report(enum jsl_volume_step reached)
 		w.disk.task.is_waiting = true;
 	if (w.disk.task.is_orphan)
 		return;
-	jsl_arbiter_step(&w.worker.arbiter, reached);
+	jsl_arbiter_reached(&w.worker.arbiter, reached);
 	volume_wake();
 }
 
@@ -151,7 +151,7 @@ static void on_step(void *unused)
 
 	(void)unused;
 	if (w.repository_hangs && t->order.kind == JSL_ARBITER_READ &&
-	    w.worker.transfer.kind == JSL_ARBITER_SNAPSHOT) {
+	    w.worker.transfer.kind == JSL_STEP_SNAPSHOT) {
 		after(SECONDS, &t->life, on_step, NULL);
 	} else if (mishap(2)) {
 		end(false);

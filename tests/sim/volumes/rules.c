@@ -65,14 +65,14 @@ void rules_acknowledge(const struct instance *i)
 	w.ledger.seen = w.disk.dirs[i->dir].data;
 }
 
-void rules_evict(const struct instance *holder, enum jsl_arbiter_operation operation)
+void rules_evict(const struct instance *holder, enum jsl_step_kind operation)
 {
-	bool is_needed = operation == JSL_ARBITER_IMPORT && !w.worker.transfer.is_cut;
+	bool is_needed = operation == JSL_STEP_IMPORT && !w.worker.transfer.is_cut;
 
 	each_instance (i)
-		is_needed |= operation == JSL_ARBITER_RELEASE && i != holder &&
+		is_needed |= operation == JSL_STEP_RELEASE && i != holder &&
 			     i->pooled != NULL && i->has_claimed;
-	expect(is_needed || operation == JSL_ARBITER_NOTHING,
+	expect(is_needed || operation == JSL_STEP_NONE,
 	       "V4: an instance is stopped for an operation that nobody wants");
 }
 
@@ -80,7 +80,7 @@ void rules_evict(const struct instance *holder, enum jsl_arbiter_operation opera
 
 static bool reads_unsaved_data(void)
 {
-	return w.worker.transfer.kind == JSL_ARBITER_SNAPSHOT &&
+	return w.worker.transfer.kind == JSL_STEP_SNAPSHOT &&
 	       w.worker.transfer.source != JSL_ARBITER_LIVE;
 }
 
@@ -156,7 +156,7 @@ void rules_note_state(void)
 	const struct transfer *t = &w.worker.transfer;
 	struct ledger *l = &w.ledger;
 
-	if (t->kind == JSL_ARBITER_NOTHING || t->kind == JSL_ARBITER_IMPORT ||
+	if (t->kind == JSL_STEP_NONE || t->kind == JSL_STEP_IMPORT ||
 	    reads_unsaved_data() || w.disk.state.has_undo)
 		return;
 	expect(l->n_states < STATES, "an export takes too long");
@@ -179,11 +179,11 @@ void rules_finish(const struct jsl_arbiter_action *finish)
 	const struct transfer *t = &w.worker.transfer;
 	const struct dir *live = &w.disk.dirs[w.disk.synced_state.dirs[JSL_ARBITER_LIVE]];
 
-	expect(t->kind == finish->operation, "V4: a transfer gets a second FINISH");
+	expect(t->kind == finish->step, "V4: a transfer gets a second FINISH");
 	expect(finish->has_succeeded || finish->has_yielded || t->is_cut ||
 		       w.has_had_faults,
 	       "V4: a transfer fails without a fault");
-	if (t->kind != JSL_ARBITER_IMPORT) {
+	if (t->kind != JSL_STEP_IMPORT) {
 		expect(!finish->has_succeeded || reads_unsaved_data() ||
 			       has_existed(&t->archive),
 		       "V3: an export is no state that the data has had meanwhile");

@@ -99,7 +99,7 @@ static void await(bool (*is_done)(void), const char *rule)
 static bool is_quiet(void)
 {
 	return w.leader.is_linked && !w.leader.is_deposed && w.leader.pending == NULL &&
-	       w.worker.transfer.kind == JSL_ARBITER_NOTHING;
+	       w.worker.transfer.kind == JSL_STEP_NONE;
 }
 
 static bool is_served(void)
@@ -110,7 +110,7 @@ static bool is_served(void)
 static bool has_settled(void)
 {
 	return is_quiet() && w.worker.edition == w.leader.journal && is_served() &&
-	       w.worker.arbiter.operation == JSL_ARBITER_NOTHING;
+	       w.worker.arbiter.running == JSL_STEP_NONE;
 }
 
 static bool has_no_waiting_call(void)
@@ -123,7 +123,7 @@ static bool has_no_waiting_call(void)
 
 static bool is_destroyed(void)
 {
-	return w.worker.is_destroyed && w.worker.transfer.kind == JSL_ARBITER_NOTHING;
+	return w.worker.is_destroyed && w.worker.transfer.kind == JSL_STEP_NONE;
 }
 
 static bool has_no_rollout(void)
@@ -180,12 +180,12 @@ static void act_at_random(void)
 	else if (w.takes_snapshots && chance(50))
 		volume_snapshot();
 	else if (chance(40))
-		volume_transfer(JSL_ARBITER_IMPORT, JSL_ARBITER_LIVE);
+		volume_transfer(JSL_STEP_IMPORT, JSL_ARBITER_LIVE);
 	else if (chance(70))
-		volume_transfer(JSL_ARBITER_EXPORT, JSL_ARBITER_LIVE);
+		volume_transfer(JSL_STEP_EXPORT, JSL_ARBITER_LIVE);
 	else
-		volume_transfer(JSL_ARBITER_EXPORT, chance(50) ? JSL_ARBITER_DISCARDED
-							       : JSL_ARBITER_REPLACED);
+		volume_transfer(JSL_STEP_EXPORT, chance(50) ? JSL_ARBITER_DISCARDED
+							    : JSL_ARBITER_REPLACED);
 }
 
 static bool run_seed(uint64_t seed, bool is_tracing)
@@ -223,17 +223,17 @@ static bool run_seeds(uint64_t n)
 
 static const struct story {
 	const char *name;
-	enum jsl_arbiter_operation operation;
+	enum jsl_step_kind operation;
 	unsigned kind;
 	enum flaw flaw;
 } stories[] = {
-	{"a_release", JSL_ARBITER_RELEASE, NEW_VERSION, GOOD},
-	{"a_failed_release", JSL_ARBITER_RELEASE, NEW_VERSION, EXITS},
-	{"a_forced_release", JSL_ARBITER_RELEASE, NEW_VERSION | FORCED, GOOD},
-	{"new_variables", JSL_ARBITER_RELEASE, VARIABLES, GOOD},
-	{"an_import", JSL_ARBITER_IMPORT, 0, GOOD},
-	{"an_export", JSL_ARBITER_EXPORT, 0, GOOD},
-	{"a_snapshot", JSL_ARBITER_SNAPSHOT, 0, GOOD},
+	{"a_release", JSL_STEP_RELEASE, NEW_VERSION, GOOD},
+	{"a_failed_release", JSL_STEP_RELEASE, NEW_VERSION, EXITS},
+	{"a_forced_release", JSL_STEP_RELEASE, NEW_VERSION | FORCED, GOOD},
+	{"new_variables", JSL_STEP_RELEASE, VARIABLES, GOOD},
+	{"an_import", JSL_STEP_IMPORT, 0, GOOD},
+	{"an_export", JSL_STEP_EXPORT, 0, GOOD},
+	{"a_snapshot", JSL_STEP_SNAPSHOT, 0, GOOD},
 };
 
 static void begin_story(const struct story *s, bool is_tracing)
@@ -245,7 +245,7 @@ static void begin_story(const struct story *s, bool is_tracing)
 	await(has_settled, "the first version serves no call");
 	w.n_steps = 0;
 	w.gateway.answered_by = NULL;
-	if (s->operation == JSL_ARBITER_RELEASE)
+	if (s->operation == JSL_STEP_RELEASE)
 		leader_release(s->kind, s->flaw);
 	else
 		volume_transfer(s->operation, JSL_ARBITER_LIVE);

@@ -55,10 +55,10 @@ static void grant(struct instance *i, uint32_t dir)
 	instance_poke(i);
 }
 
-static void evict(struct instance *i, enum jsl_arbiter_operation operation)
+static void evict(struct instance *i, enum jsl_step_kind operation)
 {
 	rules_evict(i, operation);
-	if (operation != JSL_ARBITER_NOTHING || (i->is_ready && i->is_admitted)) {
+	if (operation != JSL_STEP_NONE || (i->is_ready && i->is_admitted)) {
 		jsl_pool_yield_volume(w.worker.pool, w.now_us, i->pooled);
 		return;
 	}
@@ -131,26 +131,15 @@ static void reopen(void)
 	jsl_pool_retry(w.worker.pool, w.worker.arbiter.view.newest.number);
 }
 
-static bool open_transfer(enum jsl_arbiter_operation kind, enum jsl_arbiter_role source)
+void volume_transfer(enum jsl_step_kind kind, enum jsl_arbiter_role source)
 {
-	struct jsl_arbiter *a = &w.worker.arbiter;
-
-	if (kind == JSL_ARBITER_IMPORT)
-		return jsl_arbiter_import(a);
-	return kind == JSL_ARBITER_EXPORT ? jsl_arbiter_export(a, source)
-					  : jsl_arbiter_snapshot(a, source);
-}
-
-void volume_transfer(enum jsl_arbiter_operation kind, enum jsl_arbiter_role source)
-{
-	bool is_import = kind == JSL_ARBITER_IMPORT;
+	bool is_import = kind == JSL_STEP_IMPORT;
 
 	if (w.worker.edition == NULL || w.ledger.n_origins == IMPORTS - 1 ||
-	    !open_transfer(kind, source))
+	    w.worker.transfer.kind != JSL_STEP_NONE)
 		return;
+	jsl_arbiter_open(&w.worker.arbiter, kind, source);
 	step("gateway: begins operation %d on role %d", kind, source);
-	expect(w.worker.transfer.kind == JSL_ARBITER_NOTHING,
-	       "V4: two transfers are open");
 	w.worker.transfer = (struct transfer){.kind = kind,
 					      .source = source,
 					      .origin = w.ledger.n_origins += is_import};
@@ -166,22 +155,22 @@ void volume_snapshot(void)
 	while (role > JSL_ARBITER_LIVE &&
 	       !jsl_arbiter_is_unsaved(&w.worker.arbiter.state, role))
 		role--;
-	volume_transfer(JSL_ARBITER_SNAPSHOT, role);
+	volume_transfer(JSL_STEP_SNAPSHOT, role);
 }
 
 void volume_cut_transfer(void)
 {
-	if (w.worker.transfer.kind == JSL_ARBITER_NOTHING)
+	if (w.worker.transfer.kind == JSL_STEP_NONE)
 		return;
 	w.worker.transfer.is_cut = true;
-	jsl_arbiter_abandon_transfer(&w.worker.arbiter);
+	jsl_arbiter_abandon(&w.worker.arbiter);
 	volume_wake();
 }
 
 static void finish_transfer(const struct jsl_arbiter_action *a)
 {
 	rules_finish(a);
-	if (a->has_succeeded && a->operation == JSL_ARBITER_IMPORT)
+	if (a->has_succeeded && a->step == JSL_STEP_IMPORT)
 		reopen();
 	w.worker.transfer = (struct transfer){0};
 }
@@ -203,7 +192,7 @@ static void carry_out(const struct jsl_arbiter_action *a)
 		jsl_pool_admit(w.worker.pool, instance_of(a->claim)->pooled);
 		break;
 	case JSL_ARBITER_REFUSE:
-	case JSL_ARBITER_EVICT: evict(instance_of(a->claim), a->operation); break;
+	case JSL_ARBITER_EVICT: evict(instance_of(a->claim), a->step); break;
 	case JSL_ARBITER_PAUSE: pause_holder(instance_of(a->claim), true); break;
 	case JSL_ARBITER_UNPAUSE: pause_holder(instance_of(a->claim), false); break;
 	case JSL_ARBITER_AWAIT_LOCK: poll_locks(NULL); break;

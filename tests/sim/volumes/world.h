@@ -131,7 +131,7 @@ struct instance {
 };
 
 struct transfer {
-	enum jsl_arbiter_operation kind; /* NOTHING: it has had its FINISH */
+	enum jsl_step_kind kind; /* NOTHING: it has had its FINISH */
 	enum jsl_arbiter_role source;
 	bool is_cut;
 	uint64_t origin;     /* of an import */
@@ -244,7 +244,7 @@ void volume_start(void);
 void volume_wake(void);
 void volume_claim(struct instance *i);
 struct jsl_arbiter_revision volume_revision(const struct instance *i);
-void volume_transfer(enum jsl_arbiter_operation kind, enum jsl_arbiter_role source);
+void volume_transfer(enum jsl_step_kind kind, enum jsl_arbiter_role source);
 /** Take a snapshot of unsaved data, or else of the live data. */
 void volume_snapshot(void);
 void volume_cut_transfer(void);
@@ -269,7 +269,7 @@ void rules_mount(const struct instance *i);
 void rules_write(const struct instance *i);
 void rules_call(const struct instance *i);
 void rules_acknowledge(const struct instance *i);
-void rules_evict(const struct instance *holder, enum jsl_arbiter_operation operation);
+void rules_evict(const struct instance *holder, enum jsl_step_kind operation);
 void rules_task(const struct jsl_arbiter_action *order);
 void rules_save(const struct jsl_arbiter_action *save);
 /** The data that an export may have has changed. */

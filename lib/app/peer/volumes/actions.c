@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Carries out the actions of a volume's arbiter on instances, locks and the state. */
+/* Carries out the actions of a volume's planner on instances, locks and the state. */
 
 #include "config.h"
 
@@ -15,11 +15,6 @@
 
 #define LOCK_POLL_US   UINT64_C(20000)
 #define FIRST_PAUSE_US UINT64_C(5000000) /* V3 */
-
-static const char *trial_str(unsigned flags)
-{
-	return (flags & JSL_ARBITER_COMMAND) != 0 ? "command" : "release";
-}
 
 /* ---- instances ---- */
 
@@ -47,7 +42,6 @@ static void grant(struct peer_volume *v, struct peer_claim *c, uint32_t dir)
 	if (r == 0)
 		r = mount(v, c, dir);
 	v->measured_cpu_us = 0;
-	v->step.had_writer = v->snapshots.agenda.may_have_changed = true;
 	if (r == 0)
 		v->all->callbacks->on_grant(c);
 	if (r == 0 || r == -ESHUTDOWN)
@@ -66,25 +60,24 @@ static void refuse(const struct peer_volume *v, const struct jsl_arbiter_action 
 	else
 		snprintf(why, sizeof(why),
 			 "a %s needs a copy of the volume, which has failed: %s",
-			 trial_str(c->core.flags), v->task.message);
+			 (c->core.flags & JSL_ARBITER_COMMAND) != 0 ? "command"
+								    : "release",
+			 a->lacks_room ? VOLUME_NO_ROOM : v->task.message);
 	v->all->callbacks->on_refuse(c, v->obstacle[0] != '\0' ? v->obstacle : why);
 }
 
 static void evict(const struct peer_volume *v, const struct jsl_arbiter_action *a)
 {
-	struct peer_claim *c = volume_claim_of(a->claim);
+	static const char *const reasons[] = {
+		[JSL_STEP_RELEASE] = "a release needs its volume",
+		[JSL_STEP_COMMAND] = "a command needs its volume",
+		[JSL_STEP_IMPORT] = "an import replaces the data of its volume",
+		[JSL_STEP_RESTORE] = "a restore replaces the data of its volume"};
 
-	if (a->operation == JSL_ARBITER_NOTHING)
-		v->all->callbacks->on_refuse(c, v->obstacle);
-	else if (a->operation == JSL_ARBITER_IMPORT)
-		v->all->callbacks->on_evict(
-			c, v->step.kind == VOLUME_STEP_IMPORT
-				   ? "an import replaces the data of its volume"
-				   : "a restore replaces the data of its volume");
-	else if ((a->flags & JSL_ARBITER_COMMAND) != 0)
-		v->all->callbacks->on_evict(c, "a command needs its volume");
+	if (a->step == JSL_STEP_NONE)
+		v->all->callbacks->on_refuse(volume_claim_of(a->claim), v->obstacle);
 	else
-		v->all->callbacks->on_evict(c, "a release needs its volume");
+		v->all->callbacks->on_evict(volume_claim_of(a->claim), reasons[a->step]);
 }
 
 /* ---- pauses (V3) ---- */
@@ -93,7 +86,7 @@ static void on_paused(void *arg)
 {
 	struct peer_volume *v = arg;
 
-	jsl_arbiter_paused(&v->arbiter);
+	jsl_arbiter_paused(&v->planner.arbiter);
 	volumes__wake(v->all);
 }
 
@@ -113,7 +106,7 @@ static void abandon_pause(struct peer_volume *v)
 		     v->step.pause_us / 1000000);
 	v->step.pause_us *= 2;
 	v->pause_end_us = UINT64_MAX;
-	jsl_arbiter_abandon_pause(&v->arbiter);
+	jsl_arbiter_abandon_pause(&v->planner.arbiter);
 }
 
 /* ---- the disk ---- */
@@ -133,33 +126,41 @@ static void poll_locks(struct peer_volume *v)
 	if (!v->has_outlived_tasks || !is_free(v, VOLUME_WRITER_LOCK))
 		return;
 	v->awaits_lock = false;
-	jsl_arbiter_unlocked(&v->arbiter);
+	jsl_arbiter_unlocked(&v->planner.arbiter);
 }
 
 static void save(struct peer_volume *v, const struct jsl_arbiter_action *a)
 {
 	bool replaces = a->state.dirs[JSL_ARBITER_REPLACED] !=
 			v->state.dirs[JSL_ARBITER_REPLACED];
-	const char *trial = trial_str(v->arbiter.trial);
+	bool discards = a->state.dirs[JSL_ARBITER_DISCARDED] !=
+			v->state.dirs[JSL_ARBITER_DISCARDED];
+	const char *trial = volume__cause_str(a->step);
 
-	volume__note_unsaved(v, a);
 	v->state = a->state;
 	v->writer.is_dirty = v->writer.is_awaited = true;
+	v->writer.needs_sync = a->needs_sync;
 	if (replaces && !volume_is_arriving(v))
 		v->replaced_ms = volume_now_ms();
-	if (a->change != JSL_ARBITER_UNDONE)
-		return;
-	v->discarded_ms = volume_now_ms();
-	volume__note(v,
-		     "a %s has not finished, so the volume has its data from before "
-		     "that %s again",
-		     trial, trial);
+	if (discards)
+		v->discarded_ms = volume_now_ms();
+	if (a->change == JSL_ARBITER_UNDONE)
+		volume__note(
+			v,
+			"a %s has not finished, so the volume has its data from before "
+			"that %s again",
+			trial, trial);
+	else if (a->change == JSL_ARBITER_GIVEN_UP)
+		volume__note(v,
+			     "the data from before the last release or command gets no "
+			     "snapshot, because its directory is needed before the "
+			     "upload is done");
 }
 
 /* ---- all actions ---- */
 
-static void carry_out(struct peer_volume *v, uint64_t now_us,
-		      const struct jsl_arbiter_action *a)
+static void obey(struct peer_volume *v, uint64_t now_us,
+		 const struct jsl_arbiter_action *a)
 {
 	switch (a->kind) {
 	case JSL_ARBITER_GRANT: grant(v, volume_claim_of(a->claim), a->dir); break;
@@ -184,20 +185,47 @@ static void carry_out(struct peer_volume *v, uint64_t now_us,
 	case JSL_ARBITER_CLEAR: volume__start_task(v, a); break;
 	case JSL_ARBITER_CONTINUE: jsl_volume_task_continue(v->task.running); break;
 	case JSL_ARBITER_CANCEL: jsl_volume_task_cancel(v->task.running); break;
-	case JSL_ARBITER_FINISH: volume__finish_step(v, a); break;
+	case JSL_ARBITER_FINISH: break; /* the planner makes an END of it */
 	case JSL_ARBITER_DESTROY: v->is_doomed = true; break;
 	}
 }
 
+static void end(struct peer_volume *v, const struct jsl_planner_action *a)
+{
+	if (a->step.kind != JSL_STEP_NONE)
+		volume__end_step(v, &a->step);
+	if (a->request.step != JSL_STEP_NONE)
+		volume__end_request(v, a);
+	if (a->step.kind != JSL_STEP_NONE)
+		v->step = (struct volume_step){0};
+	volumes__wake(v->all);
+}
+
+static void carry_out(struct peer_volume *v, uint64_t now_us,
+		      const struct jsl_planner_action *a)
+{
+	if (a->kind == JSL_PLANNER_ORDER)
+		obey(v, now_us, &a->order);
+	else if (a->kind == JSL_PLANNER_END)
+		end(v, a);
+	else if (a->kind != JSL_PLANNER_CANCEL)
+		volume__start_upkeep(v, a->kind);
+	else if (v->step.upkeep != NULL)
+		jsl_volume_task_cancel(v->step.upkeep);
+}
+
 uint64_t volume__act(struct peer_volume *v, uint64_t now_us)
 {
-	struct jsl_arbiter_action a;
+	struct jsl_planner_action a;
 
 	if (v->awaits_lock)
 		poll_locks(v);
 	if (v->pause_end_us <= now_us)
 		abandon_pause(v);
-	while (jsl_arbiter_next(&v->arbiter, &a))
+	while (jsl_planner_next(&v->planner, volume_now_ms(), &a))
 		carry_out(v, now_us, &a);
+	if (v->planner.is_dirty)
+		volume__mark_dirty(v);
+	v->planner.is_dirty = false;
 	return v->awaits_lock ? now_us + LOCK_POLL_US : v->pause_end_us;
 }

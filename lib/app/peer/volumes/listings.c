@@ -21,6 +21,7 @@ struct listing {
 	uint64_t request_id, id, owner;
 	struct jsl_volume_task *task;
 	Store__VolumeSnapshot *snapshots[JSL_VOLUME_SNAPSHOTS_MAX];
+	struct jsl_retention_entry entries[JSL_VOLUME_SNAPSHOTS_MAX];
 	size_t n;
 	bool lacks_memory;
 };
@@ -39,28 +40,13 @@ static void free_listing(struct listing *l)
 
 static void on_snapshot(void *arg, const struct jsl_volume_snapshot *found)
 {
-	Store__VolumeSnapshot snapshot = STORE__VOLUME_SNAPSHOT__INIT;
+	Store__VolumeSnapshot snapshot;
 	struct listing *l = arg;
 
-	snapshot.id = (char *)found->id;
-	snapshot.time = found->time_ms;
-	JSL_STORE_SET(&snapshot, bytes, found->bytes);
-	volume__parse_tags(found->tags, &snapshot);
+	l->entries[l->n] = volume__read_tags(found, &snapshot);
 	l->snapshots[l->n] = jsl_store_copy(&snapshot.base);
 	l->lacks_memory |= l->snapshots[l->n] == NULL;
 	l->n += l->snapshots[l->n] != NULL;
-}
-
-/* If someone has removed the repository, even an unchanged volume needs a snapshot. */
-static void note_absence(const struct listing *l)
-{
-	struct peer_volume *v = jsl_order_get(&l->all->by_id, l->id);
-
-	if (v == NULL || v->snapshots.last_id[0] == '\0' ||
-	    v->step.kind != VOLUME_NO_STEP)
-		return;
-	v->snapshots.last_id[0] = '\0';
-	jsl_agenda_invalidate(&v->snapshots.agenda, volume_now_ms());
 }
 
 static void on_end(void *arg, const struct jsl_volume_result *result)
@@ -74,9 +60,12 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 	} else if (result->err != 0 && result->err != -ENOENT) {
 		reply.code = VOLUME_REPLY(REPOSITORY);
 		reply.message = (char *)result->message;
-	} else if (l->n == 0) {
-		note_absence(l);
 	} else {
+		struct peer_volume *v = jsl_order_get(&l->all->by_id, l->id);
+
+		if (v != NULL)
+			jsl_planner_compare(&v->planner, volume_now_ms(), l->entries,
+					    l->n);
 		reply.snapshots = l->snapshots;
 		reply.n_snapshots = l->n;
 	}

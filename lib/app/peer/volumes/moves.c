@@ -25,22 +25,22 @@ Store__Volume *volume__record_of_arrival(const Store__Volume *record, uint64_t d
 }
 
 /* The snapshot must be the source's last state, also if the source restarts. */
-static enum volume_job_kind job_for(const struct peer_volume *v,
-				    const Store__Volume *record)
+static enum jsl_step_kind step_for(const struct peer_volume *v,
+				   const Store__Volume *record)
 {
 	if (record == NULL || !v->exists || v->move.has_ended)
-		return VOLUME_NO_JOB;
+		return JSL_STEP_NONE;
 	if (volume_is_arriving(v))
-		return record->move->snapshot != NULL ? VOLUME_JOB_ARRIVE : VOLUME_NO_JOB;
-	if (record->move->snapshot != NULL || v->arbiter.holder != NULL ||
+		return record->move->snapshot != NULL ? JSL_STEP_RESTORE : JSL_STEP_NONE;
+	if (record->move->snapshot != NULL || v->planner.arbiter.holder != NULL ||
 	    v->writer.saved_generation != record->generation)
-		return VOLUME_NO_JOB;
-	return VOLUME_JOB_DEPART;
+		return JSL_STEP_NONE;
+	return JSL_STEP_SNAPSHOT;
 }
 
 void volume__review_move(struct peer_volume *v, const Store__Volume *record)
 {
-	enum volume_job_kind wanted;
+	enum jsl_step_kind open = v->planner.request.step, wanted;
 
 	if (record != NULL && !v->move.has_ended && v->damage != 0)
 		volume__end_move(v, "the files of the volume are damaged");
@@ -51,16 +51,20 @@ void volume__review_move(struct peer_volume *v, const Store__Volume *record)
 		 record->move->snapshot != NULL &&
 		 strcmp(record->move->snapshot, JSL_SNAPSHOT_EMPTY) == 0)
 		v->move.has_ended = true;
-	wanted = job_for(v, record);
-	if (v->job.kind != VOLUME_NO_JOB && v->job.kind != wanted &&
-	    (record != NULL || v->job.kind >= VOLUME_JOB_DEPART))
-		volume__cancel_job(v);
-	if (v->job.kind != VOLUME_NO_JOB || wanted == VOLUME_NO_JOB)
+	wanted = step_for(v, record);
+	if (v->request.is_of_move ? open != wanted : record != NULL)
+		jsl_planner_cancel(&v->planner);
+	if (open != JSL_STEP_NONE || wanted == JSL_STEP_NONE)
 		return;
-	v->job.kind = wanted;
-	if (wanted == VOLUME_JOB_ARRIVE)
-		snprintf(v->job.snapshot, sizeof(v->job.snapshot), "%s",
+	v->request.is_of_move = true;
+	if (wanted == JSL_STEP_RESTORE)
+		snprintf(v->request.snapshot, sizeof(v->request.snapshot), "%s",
 			 record->move->snapshot);
+	jsl_planner_request(&v->planner,
+			    (struct jsl_planner_request){.step = wanted,
+							 .makes = JSL_KIND_MOVE,
+							 .snapshot = volume__snapshot_id(
+								 v->request.snapshot)});
 }
 
 void volume__end_move(struct peer_volume *v, const char *problem)

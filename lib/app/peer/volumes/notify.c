@@ -26,5 +26,6 @@ void volume__note(const struct peer_volume *v, const char *fmt, ...)
 	va_end(args);
 	jsl_log_write(&v->all->owner->log, JSL_LOG_INFO, "node", "volume of %s: %s",
 		      v->record->name, text);
-	v->all->callbacks->on_note(v->all->arg, v->arbiter.view.newest.number, text);
+	v->all->callbacks->on_note(v->all->arg, v->planner.view.arbiter.newest.number,
+				   text);
 }

@@ -33,74 +33,128 @@ void volume__send_archive(struct peer_volume *v, struct jsl_stream *archive)
 {
 	const Functions__VolumeReply reply = FUNCTIONS__VOLUME_REPLY__INIT;
 
-	volumes__reply(v->all, v->job.request_id, &reply, archive);
-	v->job.request_id = 0;
+	volumes__reply(v->all, v->request.id, &reply, archive);
+	v->request.id = 0;
 }
 
-static void report_success(struct peer_volume *v)
+static void report_success(struct peer_volume *v, const struct jsl_step *step)
 {
 	Functions__VolumeReply reply = FUNCTIONS__VOLUME_REPLY__INIT;
 	Store__VolumeSnapshot snapshot = STORE__VOLUME_SNAPSHOT__INIT, *list = &snapshot;
+	char id[JSL_SNAPSHOT_ID_MIN + 1];
 
 	JSL_STORE_SET(&reply, bytes, v->task.bytes);
 	JSL_STORE_SET(&reply, files, v->task.files);
-	if (v->job.kind == VOLUME_JOB_SNAPSHOT) {
-		snapshot.id = v->snapshots.last_id;
-		snapshot.time = v->snapshots.last_ms;
+	if (step->kind == JSL_STEP_IMPORT && v->task.message[0] != '\0')
+		reply.message = v->task.message;
+	if (step->kind == JSL_STEP_SNAPSHOT) {
+		snapshot.id = volume__snapshot_text(v->planner.inventory.last_id, id);
+		snapshot.time = v->planner.inventory.last_ms;
 		reply.snapshots = &list;
-		reply.n_snapshots = snapshot.id[0] != '\0';
-		JSL_STORE_SET(&reply, is_unchanged, v->task.snapshot[0] == '\0');
+		reply.n_snapshots = snapshot.id != NULL;
+		JSL_STORE_SET(&reply, is_unchanged, !step->is_new);
 	}
-	volumes__reply(v->all, v->job.request_id, &reply, NULL);
+	volumes__reply(v->all, v->request.id, &reply, NULL);
 }
 
-static Functions__VolumeReply__Code code_of(const struct peer_volume *v)
-{
-	bool ran_restic = v->step.kind >= VOLUME_STEP_RESTORE &&
-			  v->task.order.kind != JSL_ARBITER_MIRROR;
+/* ---- failures ---- */
 
-	switch (v->task.err) {
+static Functions__VolumeReply__Code code_of_task(const struct peer_volume *v,
+						 const struct jsl_step *step)
+{
+	bool ran_restic = jsl_step_is_upkeep(step->kind) ||
+			  (jsl_step_runs_restic(step->kind) &&
+			   v->task.order.kind != JSL_ARBITER_MIRROR);
+
+	switch (step->err) {
 	case -EDQUOT: return VOLUME_REPLY(TOO_LARGE);
 	case -ENOSPC: return VOLUME_REPLY(NO_SPACE);
 	case -EBADMSG:
 		return ran_restic ? VOLUME_REPLY(REPOSITORY) : VOLUME_REPLY(BAD_ARCHIVE);
 	default: break;
 	}
-	if (v->task.err == -ENOENT && v->step.kind == VOLUME_STEP_RESTORE)
+	if (step->err == -ENOENT && step->kind == JSL_STEP_RESTORE)
 		return VOLUME_REPLY(NOT_FOUND);
 	return ran_restic ? VOLUME_REPLY(REPOSITORY) : VOLUME_REPLY(UNAVAILABLE);
 }
 
-static void report_failure(struct peer_volume *v)
+struct failure {
+	Functions__VolumeReply__Code code;
+	const char *text;
+};
+
+static struct failure failure_of(const struct peer_volume *v,
+				 const struct jsl_planner_action *end)
 {
+	const char *obstacle = volume__obstacle_to(v, &v->request);
+
+	switch (end->step.outcome) {
+	case JSL_PLANNER_FAILED:
+		return (struct failure){code_of_task(v, &end->step),
+					jsl_step_is_upkeep(end->step.kind)
+						? v->step.message
+						: v->task.message};
+	case JSL_PLANNER_NO_ROOM:
+		return (struct failure){VOLUME_REPLY(NO_SPACE), VOLUME_NO_ROOM};
+	case JSL_PLANNER_LOST:
+		return (struct failure){VOLUME_REPLY(REPOSITORY),
+					v->faults[VOLUME_FAULT_LOSS]};
+	case JSL_PLANNER_NOT_FOUND:
+		return (struct failure){
+			VOLUME_REPLY(NOT_FOUND),
+			end->request.step == JSL_STEP_EXPIRE
+				? "the volume has no snapshot with this id"
+				: "the worker has no copy from before a failed release "
+				  "that "
+				  "lacks a snapshot"};
+	case JSL_PLANNER_FORBIDDEN:
+		return (struct failure){
+			VOLUME_REPLY(FORBIDDEN),
+			"an API key can forget only manual snapshots; ask an "
+			"administrator"};
+	case JSL_PLANNER_LAST_GOOD:
+		return (struct failure){
+			VOLUME_REPLY(BUSY),
+			"this snapshot has the last good data from before a failed "
+			"release; first restore it, or deploy a version that starts"};
+	case JSL_PLANNER_NOT_IN_USE:
+		return (struct failure){
+			VOLUME_REPLY(BUSY),
+			"the store has been restored, so another cluster may need "
+			"this snapshot; first start the function in this cluster"};
+	default:
+		return (struct failure){VOLUME_REPLY(UNAVAILABLE),
+					obstacle != NULL ? obstacle : "it was cancelled"};
+	}
+}
+
+static void report_failure(struct peer_volume *v, const struct jsl_planner_action *end)
+{
+	struct failure f = failure_of(v, end);
 	char text[2 * PEER_VOLUME_TEXT_MAX];
 
-	if (v->step.ends_job || v->job.kind == VOLUME_JOB_SNAPSHOT)
-		snprintf(text, sizeof(text), "%s", v->task.message);
-	else
+	if (jsl_step_replaces(end->request.step) && end->step.kind == JSL_STEP_SNAPSHOT) {
 		snprintf(text, sizeof(text),
 			 "the data that the last import or restore has replaced would be "
 			 "lost, because its snapshot has failed (%s); repair the "
 			 "repository, or first save that data with `jsl-client volume %s "
 			 "export FILE --data replaced`",
-			 v->task.message, v->record->name);
-	volumes__refuse(v->all, v->job.request_id, code_of(v), text);
+			 f.text, v->record->name);
+		f.text = text;
+	}
+	volumes__refuse(v->all, v->request.id, f.code, f.text);
 }
 
-void volume__end_job(struct peer_volume *v, bool has_succeeded, const char *obstacle)
+void volume__end_request(struct peer_volume *v, const struct jsl_planner_action *end)
 {
-	if (v->job.kind < VOLUME_JOB_DEPART && has_succeeded)
-		report_success(v);
-	else if (v->job.kind < VOLUME_JOB_DEPART && obstacle != NULL)
-		volumes__refuse(v->all, v->job.request_id, VOLUME_REPLY(UNAVAILABLE),
-				obstacle);
-	else if (v->job.kind < VOLUME_JOB_DEPART)
-		report_failure(v);
-	else if (!v->job.is_cancelled)
-		volume__end_move(v, has_succeeded      ? NULL
-				    : obstacle != NULL ? obstacle
-						       : v->task.message);
-	jsl_stream_unref(v->job.archive);
-	v->job = (struct volume_job){0};
-	volumes__wake(v->all);
+	bool has_succeeded = end->step.outcome == JSL_PLANNER_DONE;
+
+	if (!v->request.is_of_move && has_succeeded)
+		report_success(v, &end->step);
+	else if (!v->request.is_of_move)
+		report_failure(v, end);
+	else if (!end->request.is_cancelled)
+		volume__end_move(v, has_succeeded ? NULL : failure_of(v, end).text);
+	jsl_stream_unref(v->request.archive);
+	v->request = (struct volume_request){0};
 }

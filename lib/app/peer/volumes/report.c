@@ -39,23 +39,33 @@ static const char *snapshot_fault(const struct peer_volume *v)
 	if (v->all->repositories.restic == NULL)
 		return "it has no snapshots, because restic is not installed";
 	for (size_t i = 0; i < VOLUME_FAULTS; i++)
-		if (v->snapshots.faults[i][0] != '\0')
-			return v->snapshots.faults[i];
+		if (v->faults[i][0] != '\0')
+			return v->faults[i];
 	return NULL;
 }
 
 /* The volume counts as ready during the steps that nobody has asked for. */
 static const char *activity_of(const struct peer_volume *v)
 {
-	static const char *const of_jobs[] = {[VOLUME_JOB_EXPORT] = "exporting",
-					      [VOLUME_JOB_IMPORT] = "importing",
-					      [VOLUME_JOB_SNAPSHOT] = "snapshotting",
-					      [VOLUME_JOB_RESTORE] = "restoring",
-					      [VOLUME_JOB_DEPART] = "snapshotting",
-					      [VOLUME_JOB_ARRIVE] = "restoring"};
+	static const char *const of_requests[JSL_STEP_KINDS] = {
+		[JSL_STEP_EXPORT] = "exporting",
+		[JSL_STEP_IMPORT] = "importing",
+		[JSL_STEP_SNAPSHOT] = "snapshotting",
+		[JSL_STEP_RESTORE] = "restoring"};
 
-	return v->arbiter.operation == JSL_ARBITER_RELEASE ? "releasing"
-							   : of_jobs[v->job.kind];
+	return jsl_step_is_trial(v->planner.arbiter.running)
+		       ? "releasing"
+		       : of_requests[v->planner.request.step];
+}
+
+char *volume__cause_str(enum jsl_step_kind cause)
+{
+	static const char *const names[JSL_STEP_KINDS] = {[JSL_STEP_RELEASE] = "release",
+							  [JSL_STEP_COMMAND] = "command",
+							  [JSL_STEP_IMPORT] = "import",
+							  [JSL_STEP_RESTORE] = "restore"};
+
+	return (char *)names[cause];
 }
 
 static char *text_or_null(const char *text)
@@ -63,13 +73,47 @@ static char *text_or_null(const char *text)
 	return text[0] != '\0' ? (char *)text : NULL;
 }
 
-static void describe_snapshots(const struct peer_volume *v, Store__VolumeUsage *u,
-			       Store__VolumeSnapshot *last)
+/* A volume in the report, and the memory that it borrows. */
+struct part {
+	Store__VolumeUsage usage;
+	Store__VolumeSnapshot last;
+	Store__VolumeUndo undo;
+	char last_id[JSL_SNAPSHOT_ID_MIN + 1], undo_id[JSL_SNAPSHOT_ID_MIN + 1];
+};
+
+static void describe_copies(const struct peer_volume *v, struct part *part)
 {
-	store__volume_snapshot__init(last);
-	last->id = text_or_null(v->snapshots.last_id);
-	last->time = v->snapshots.last_ms;
-	u->last_snapshot = last->id != NULL ? last : NULL;
+	const struct jsl_inventory *inv = &v->planner.inventory;
+	const struct jsl_arbiter_state *state = &v->state;
+	enum jsl_arbiter_role previous = jsl_arbiter_previous(state);
+	Store__VolumeUsage *u = &part->usage;
+
+	store__volume_snapshot__init(&part->last);
+	part->last.id = volume__snapshot_text(inv->last_id, part->last_id);
+	part->last.time = inv->last_ms;
+	u->last_snapshot = part->last.id != NULL ? &part->last : NULL;
+	store__volume_undo__init(&part->undo);
+	part->undo.time = inv->undo.time_ms;
+	part->undo.cause = volume__cause_str(inv->undo.cause);
+	part->undo.snapshot = volume__snapshot_text(inv->undo.id, part->undo_id);
+	if (part->undo.cause != NULL && !(inv->is_lost && inv->undo.id != 0))
+		u->undo = &part->undo;
+	if (v->discarded_ms != 0) {
+		JSL_STORE_SET(u, discarded, v->discarded_ms);
+		u->discarded_by = volume__cause_str(
+			state->causes[state->dirs[JSL_ARBITER_DISCARDED]]);
+	}
+	if (v->replaced_ms != 0) {
+		JSL_STORE_SET(u, replaced, v->replaced_ms);
+		u->replaced_by = volume__cause_str(
+			state->causes[state->dirs[JSL_ARBITER_REPLACED]]);
+	}
+	if (previous != JSL_ARBITER_ROLES && jsl_arbiter_is_halted(&v->planner.arbiter))
+		JSL_STORE_SET(u, previous, inv->dirs[state->dirs[previous]].time_ms);
+}
+
+static void describe_snapshots(const struct peer_volume *v, Store__VolumeUsage *u)
+{
 	JSL_STORE_SET(u, pending_snapshots,
 		      (uint32_t)__builtin_popcount(v->state.unsaved));
 	u->snapshot_problem = (char *)snapshot_fault(v);
@@ -102,11 +146,7 @@ static void describe(const struct peer_volume *v, Store__VolumeUsage *u)
 		JSL_STORE_SET(u, files, live->files);
 		JSL_STORE_SET(u, copy_bytes, copy_bytes(v));
 	}
-	if (v->discarded_ms != 0)
-		JSL_STORE_SET(u, discarded, v->discarded_ms);
-	if (v->replaced_ms != 0)
-		JSL_STORE_SET(u, replaced, v->replaced_ms);
-	JSL_STORE_SET(u, is_releasing, v->arbiter.state.has_undo);
+	JSL_STORE_SET(u, is_releasing, v->planner.arbiter.state.has_undo);
 	u->activity = (char *)activity_of(v);
 	u->problem = text_or_null(v->obstacle);
 }
@@ -114,10 +154,7 @@ static void describe(const struct peer_volume *v, Store__VolumeUsage *u)
 /* Without memory, the next run of the timer reports. */
 void volumes__report(struct peer_volumes *all)
 {
-	jsl_autofree struct {
-		Store__VolumeUsage usage;
-		Store__VolumeSnapshot last;
-	} *parts = calloc(all->by_id.n + 1, sizeof(*parts));
+	jsl_autofree struct part *parts = calloc(all->by_id.n + 1, sizeof(*parts));
 	jsl_autofree Store__VolumeUsage **list = calloc(all->by_id.n + 1, sizeof(void *));
 	Store__DiskReport report = STORE__DISK_REPORT__INIT, *copy;
 
@@ -133,7 +170,8 @@ void volumes__report(struct peer_volumes *all)
 		if (!is_shown(v))
 			continue;
 		describe(v, &parts[i].usage);
-		describe_snapshots(v, &parts[i].usage, &parts[i].last);
+		describe_copies(v, &parts[i]);
+		describe_snapshots(v, &parts[i].usage);
 		list[report.n_of++] = &parts[i].usage;
 	}
 	copy = jsl_store_copy(&report.base);
@@ -184,7 +222,7 @@ bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *v
 			 volume->id, volume->worker);
 		return true;
 	}
-	if (v->obstacle[0] == '\0' && jsl_arbiter_is_halted(&v->arbiter)) {
+	if (v->obstacle[0] == '\0' && jsl_arbiter_is_halted(&v->planner.arbiter)) {
 		char why[PEER_VOLUME_TEXT_MAX];
 
 		p->code = JSL_FUNCTION_PROBLEM(CANNOT_START);
@@ -197,14 +235,18 @@ bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *v
 	p->prevents_starts = v->obstacle[0] != '\0';
 	if (!p->prevents_starts)
 		return is_nearly_full(v, p->text, sizeof(p->text));
-	snprintf(p->text, sizeof(p->text), "cannot start, because %.400s", v->obstacle);
+	snprintf(p->text, sizeof(p->text), "%s, because %.400s",
+		 v->access == JSL_ARBITER_NO_STARTS && v->planner.arbiter.holder != NULL
+			 ? "is running, but could not be restarted"
+			 : "cannot start",
+		 v->obstacle);
 	return true;
 }
 
 static bool is_overdue(const struct peer_volume *v)
 {
 	return v->all->repositories.conf->volumes.snapshots && !v->is_unclaimed &&
-	       jsl_agenda_is_overdue(&v->snapshots.agenda, volume_now_ms());
+	       jsl_agenda_is_overdue(&v->planner.agenda, volume_now_ms());
 }
 
 bool peer_volumes_snapshot_problem(const struct peer_volumes *all,
@@ -236,7 +278,8 @@ bool peer_volumes_snapshot_problem(const struct peer_volumes *all,
 
 static uint64_t snapshot_time_s(const struct peer_volume *v)
 {
-	return v->snapshots.last_id[0] != '\0' ? v->snapshots.last_ms / 1000 : 0;
+	return v->planner.inventory.last_id != 0 ? v->planner.inventory.last_ms / 1000
+						 : 0;
 }
 
 static uint64_t overdue_flag(const struct peer_volume *v)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Turns the requests of gateways into jobs (V4, V6). */
+/* Checks the requests of gateways, and passes them to the planner (V4, V6). */
 
 #include "config.h"
 
@@ -26,7 +26,7 @@ static const char *find_source(const struct peer_volume *v,
 		return v->replaced_ms != 0 ? NULL
 					   : "no import or restore has replaced any data";
 	}
-	*ret_role = JSL_ARBITER_LIVE;
+	*ret_role = data == DATA(PREVIOUS) ? JSL_ARBITER_KEPT : JSL_ARBITER_LIVE;
 	return NULL;
 }
 
@@ -39,38 +39,45 @@ static enum jsl_volume_compression compression_of(const Functions__VolumeRequest
 	}
 }
 
-/* Returns false for a request that this worker does not understand. */
-static bool read_job(const Functions__VolumeRequest *query, struct volume_job *job)
+/* Returns NONE for a request that this worker does not understand. */
+static enum jsl_step_kind step_of(const Functions__VolumeRequest *query)
 {
-	job->compression = compression_of(query);
-	job->is_periodic = query->if_changed;
+	bool has_id = query->snapshot != NULL && jsl_is_snapshot_id(query->snapshot);
+
 	switch (query->kind) {
-	case KIND(EXPORT):
-		job->kind = VOLUME_JOB_EXPORT;
-		job->is_of_old_copy = query->is_old_copy;
-		return true;
-	case KIND(IMPORT): job->kind = VOLUME_JOB_IMPORT; return true;
-	case KIND(SNAPSHOT): job->kind = VOLUME_JOB_SNAPSHOT; return true;
-	case KIND(RESTORE):
-		if (query->snapshot == NULL || !jsl_is_snapshot_id(query->snapshot))
-			return false;
-		job->kind = VOLUME_JOB_RESTORE;
-		snprintf(job->snapshot, sizeof(job->snapshot), "%s", query->snapshot);
-		return true;
-	default: return false;
+	case KIND(EXPORT): return JSL_STEP_EXPORT;
+	case KIND(IMPORT): return JSL_STEP_IMPORT;
+	case KIND(SNAPSHOT): return JSL_STEP_SNAPSHOT;
+	case KIND(RESTORE): return has_id ? JSL_STEP_RESTORE : JSL_STEP_NONE;
+	case KIND(FORGET): return has_id ? JSL_STEP_EXPIRE : JSL_STEP_NONE;
+	default: return JSL_STEP_NONE;
 	}
 }
 
-/* Returns NULL, or why @v cannot do @job. */
+static struct volume_request request_of(const struct jsl_node_request *request,
+					const Functions__VolumeRequest *query)
+{
+	struct volume_request r = {.id = request->id,
+				   .archive = request->stream,
+				   .compression = compression_of(query),
+				   .is_of_old_copy = query->kind == KIND(EXPORT) &&
+						     query->is_old_copy};
+
+	if (query->snapshot != NULL)
+		snprintf(r.snapshot, sizeof(r.snapshot), "%s", query->snapshot);
+	return r;
+}
+
+/* Returns NULL, or why @v cannot do @request. */
 static const char *obstacle_of(const struct peer_volume *v,
 			       const Functions__VolumeRequest *query,
-			       const struct volume_job *job)
+			       const struct volume_request *request)
 {
 	if (v == NULL || v->record == NULL)
 		return "the directory of the volume is missing on its worker; if it is "
 		       "lost, an administrator can restore a snapshot with --accept-loss";
-	if (volume__obstacle_to_job(v, job) != NULL)
-		return volume__obstacle_to_job(v, job);
+	if (volume__obstacle_to(v, request) != NULL)
+		return volume__obstacle_to(v, request);
 	if (v->record->generation != query->generation ||
 	    v->record->owner != query->owner)
 		return "the worker does not have the latest state of the volume; try "
@@ -78,25 +85,35 @@ static const char *obstacle_of(const struct peer_volume *v,
 	return NULL;
 }
 
-static void begin(struct peer_volume *v, const Functions__VolumeRequest *query,
-		  struct volume_job job)
+static void begin(struct peer_volumes *all, const Functions__VolumeRequest *query,
+		  struct volume_request request)
 {
-	const char *lack = find_source(v, query->data, &job.source);
+	struct peer_volume *v = jsl_order_get(&all->by_id, query->id);
+	const char *obstacle = obstacle_of(v, query, &request);
+	struct jsl_planner_request r = {.step = step_of(query),
+					.makes = query->if_changed ? JSL_KIND_PERIODIC
+								   : JSL_KIND_MANUAL,
+					.snapshot = volume__snapshot_id(request.snapshot),
+					.is_admin = query->is_admin};
 
-	if (job.kind == VOLUME_JOB_IMPORT && job.archive == NULL) {
-		volumes__refuse(v->all, job.request_id, VOLUME_REPLY(BAD_ARCHIVE),
+	if (obstacle != NULL) {
+		volumes__refuse(all, request.id, VOLUME_REPLY(UNAVAILABLE), obstacle);
+	} else if (r.step == JSL_STEP_IMPORT && request.archive == NULL) {
+		volumes__refuse(all, request.id, VOLUME_REPLY(BAD_ARCHIVE),
 				"the archive is empty");
-	} else if (job.kind == VOLUME_JOB_EXPORT && lack != NULL) {
-		volumes__refuse(v->all, job.request_id, VOLUME_REPLY(NOT_FOUND), lack);
-	} else if (v->job.kind != VOLUME_NO_JOB) {
+	} else if (r.step == JSL_STEP_EXPORT &&
+		   (obstacle = find_source(v, query->data, &r.source)) != NULL) {
+		volumes__refuse(all, request.id, VOLUME_REPLY(NOT_FOUND), obstacle);
+	} else if (v->planner.request.step != JSL_STEP_NONE) {
 		volumes__refuse(
-			v->all, job.request_id, VOLUME_REPLY(BUSY),
+			all, request.id, VOLUME_REPLY(BUSY),
 			"another export or import, snapshot or restore of the volume "
 			"is running; try again when it has finished");
 	} else {
-		v->job = job;
-		(void)jsl_stream_ref(job.archive);
-		volumes__wake(v->all);
+		v->request = request;
+		(void)jsl_stream_ref(request.archive);
+		jsl_planner_request(&v->planner, r);
+		volumes__wake(all);
 	}
 }
 
@@ -121,21 +138,17 @@ void peer_volumes_take(struct peer_volumes *all, const struct jsl_node_request *
 	jsl_autorelease Functions__VolumeRequest *q =
 		jsl_store_unpack(&functions__volume_request__descriptor,
 				 (ProtobufCBinaryData){query.len, (uint8_t *)query.data});
-	struct volume_job job = {.request_id = request->id, .archive = request->stream};
-	struct peer_volume *v = q != NULL ? jsl_order_get(&all->by_id, q->id) : NULL;
 	const char *obstacle;
 
-	if (q == NULL || (q->kind != KIND(LIST) && !read_job(q, &job)))
+	if (q == NULL || (q->kind != KIND(LIST) && step_of(q) == JSL_STEP_NONE))
 		volumes__refuse(all, request->id, VOLUME_REPLY(UNAVAILABLE),
 				"the worker cannot read the request");
 	else if ((obstacle = lack_of(all, q)) != NULL)
 		volumes__refuse(all, request->id, VOLUME_REPLY(REPOSITORY), obstacle);
 	else if (q->kind == KIND(LIST))
 		volumes__list(all, request->id, q->id, q->owner);
-	else if ((obstacle = obstacle_of(v, q, &job)) != NULL)
-		volumes__refuse(all, request->id, VOLUME_REPLY(UNAVAILABLE), obstacle);
 	else
-		begin(v, q, job);
+		begin(all, q, request_of(request, q));
 }
 
 void peer_volumes_cancel(struct peer_volumes *all, uint64_t id)
@@ -144,9 +157,10 @@ void peer_volumes_cancel(struct peer_volumes *all, uint64_t id)
 	for (size_t i = 0; i < all->by_id.n; i++) {
 		struct peer_volume *v = jsl_order_at(&all->by_id, i);
 
-		if (v->job.request_id != id)
+		if (v->request.id != id)
 			continue;
-		v->job.request_id = 0;
-		volume__cancel_job(v);
+		v->request.id = 0;
+		jsl_planner_cancel(&v->planner);
+		volumes__wake(all);
 	}
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The kinds of snapshots, their tags and their retention, and what the outcome of restic
- * means for a volume (V6). The tags stay in repositories, so they never change.
+ * The tags of snapshots, and what users are told about the steps in a repository (V6).
+ * The tags stay in repositories, so they never change.
  */
 
 #include "config.h"
@@ -13,47 +13,14 @@
 #include <string.h>
 
 #include "app/peer/volumes/volumes_int.h"
-#include "base/util.h"
 
-#define VERIFIED_PERCENT 5
-#define OTHERS		 "other" /* the second tag of the kinds that share a retention */
+#define EXTRA  "extra"
+#define OF_0_5 "other" /* the kinds that shared a retention there */
 
-enum kind { PERIODIC, RELEASE, MANUAL, REPLACED, MOVE, COMMAND, KINDS };
-
-static const char *const kind_names[KINDS] = {"periodic", "release", "manual",
-					      "replaced", "move",    "command"};
-
-static const struct jsl_volume_task_opts upkeeps[JSL_CHORES] = {
-	[JSL_CHORE_EXPIRE_PERIODIC] = {.tags = "periodic",
-				       .keep_hourly = 24,
-				       .keep_daily = 7,
-				       .keep_weekly = 4},
-	[JSL_CHORE_EXPIRE_RELEASES] = {.tags = "release", .keep_last = 5},
-	[JSL_CHORE_EXPIRE_OTHERS] = {.tags = OTHERS, .keep_last = 5},
-};
-
-static enum jsl_chore expiry_of(enum kind kind)
-{
-	if (kind == PERIODIC)
-		return JSL_CHORE_EXPIRE_PERIODIC;
-	return kind == RELEASE ? JSL_CHORE_EXPIRE_RELEASES : JSL_CHORE_EXPIRE_OTHERS;
-}
-
-static enum kind kind_of_step(const struct peer_volume *v)
-{
-	if (v->step.source == JSL_ARBITER_REPLACED)
-		return REPLACED;
-	if (v->step.source != JSL_ARBITER_LIVE)
-		return v->snapshots.origins[v->arbiter.state.dirs[v->step.source]]
-				       .is_command
-			       ? COMMAND
-			       : RELEASE;
-	if (v->step.is_periodic)
-		return PERIODIC;
-	return v->job.kind == VOLUME_JOB_DEPART ? MOVE : MANUAL;
-}
-
-/* ---- tasks ---- */
+static const char *const kind_names[JSL_KINDS] = {
+	[JSL_KIND_PERIODIC] = "periodic", [JSL_KIND_RELEASE] = "release",
+	[JSL_KIND_MANUAL] = "manual",	  [JSL_KIND_REPLACED] = "replaced",
+	[JSL_KIND_MOVE] = "move",	  [JSL_KIND_COMMAND] = "command"};
 
 int volumes__start_restic(struct peer_volumes *all, uint64_t id,
 			  const struct jsl_volume_task_opts *opts,
@@ -71,154 +38,169 @@ int volumes__start_restic(struct peer_volumes *all, uint64_t id,
 					 ret_task);
 }
 
-/* The version that was last admitted, or 0 if the catalog no longer has it. */
-static uint64_t served_version(const struct peer_volume *v)
-{
-	const Store__Endpoint *e =
-		jsl_catalog_get(v->all->catalog, v->arbiter.state.served.number);
+/* ---- ids and tags ---- */
 
-	return e != NULL && v->arbiter.state.history == v->all->history ? e->version : 0;
+uint32_t volume__snapshot_id(const char *text)
+{
+	char digits[JSL_SNAPSHOT_ID_MIN + 1];
+
+	snprintf(digits, sizeof(digits), "%.*s", JSL_SNAPSHOT_ID_MIN, text);
+	return jsl_is_snapshot_id(digits) ? (uint32_t)strtoul(digits, NULL, 16) : 0;
 }
 
-void volume__describe_backup(struct peer_volume *v, uint32_t dir,
-			     struct jsl_volume_task_opts *opts,
-			     char ret_tags[PEER_VOLUME_TEXT_MAX])
+char *volume__snapshot_text(uint32_t id, char ret_text[JSL_SNAPSHOT_ID_MIN + 1])
 {
-	enum kind kind = kind_of_step(v);
-	bool is_live = v->step.source == JSL_ARBITER_LIVE;
-
-	snprintf(ret_tags, PEER_VOLUME_TEXT_MAX,
-		 "%s%s,function=%s,version=%" PRIu64 ",generation=%016" PRIx64,
-		 kind_names[kind],
-		 expiry_of(kind) == JSL_CHORE_EXPIRE_OTHERS ? "," OTHERS : "",
-		 v->record->name,
-		 is_live ? served_version(v) : v->snapshots.origins[dir].version,
-		 v->record->generation);
-	opts->tags = ret_tags;
-	opts->time_ms = is_live ? v->step.data_ms : v->snapshots.origins[dir].time_ms;
-	opts->digest = kind == PERIODIC ? v->snapshots.agenda.digest : 0;
-	opts->is_urgent = v->step.is_for_job && v->job.kind == VOLUME_JOB_DEPART;
+	snprintf(ret_text, JSL_SNAPSHOT_ID_MIN + 1, "%08" PRIx32, id);
+	return id != 0 ? ret_text : NULL;
 }
 
-void volume__parse_tags(const char *tags, Store__VolumeSnapshot *snapshot)
+const char *volume__tags(const struct peer_volume *v, char ret_tags[PEER_VOLUME_TEXT_MAX])
 {
+	const struct jsl_step *step = &v->planner.step;
+	uint64_t lineage_ms = v->planner.inventory.lineage_ms;
+	int len = snprintf(ret_tags, PEER_VOLUME_TEXT_MAX,
+			   "%s%s,function=%s,version=%" PRIu64 ",generation=%016" PRIx64,
+			   kind_names[step->makes], step->is_extra ? "," EXTRA : "",
+			   v->record->name, step->version, v->record->generation);
+
+	if (lineage_ms != 0 && len < PEER_VOLUME_TEXT_MAX)
+		snprintf(ret_tags + len, (size_t)(PEER_VOLUME_TEXT_MAX - len),
+			 ",lineage=%" PRIu64, lineage_ms);
+	return ret_tags;
+}
+
+/* Returns what follows @name in its tag, or NULL. A name with a value ends in '='. */
+static const char *find_tag(const char *tags, const char *name)
+{
+	size_t name_len = strlen(name);
+
 	for (size_t len; *tags != '\0'; tags += len + (tags[len] == ',')) {
 		len = strcspn(tags, ",");
-		for (size_t i = 0; i < KINDS; i++)
-			if (len == strlen(kind_names[i]) &&
-			    memcmp(tags, kind_names[i], len) == 0)
-				snapshot->kind = (char *)kind_names[i];
-		if (strncmp(tags, "version=", strlen("version=")) == 0)
-			JSL_STORE_SET(snapshot, version,
-				      strtoull(strchr(tags, '=') + 1, NULL, 10));
-		if (strncmp(tags, "generation=", strlen("generation=")) == 0)
-			JSL_STORE_SET(snapshot, generation,
-				      strtoull(strchr(tags, '=') + 1, NULL, 16));
+		if (strncmp(tags, name, name_len) == 0 &&
+		    (len == name_len || name[name_len - 1] == '='))
+			return tags + name_len;
 	}
+	return NULL;
 }
 
-struct jsl_volume_task_opts volume__upkeep_opts(const struct peer_volume *v,
-						enum jsl_chore chore)
+/* 0.5 kept its last five undos without a time limit, so those never expire. */
+struct jsl_retention_entry volume__read_tags(const struct jsl_volume_snapshot *found,
+					     Store__VolumeSnapshot *snapshot)
 {
-	struct jsl_volume_task_opts opts = upkeeps[chore];
+	const char *version = find_tag(found->tags, "version=");
+	const char *generation = find_tag(found->tags, "generation=");
+	const char *lineage = find_tag(found->tags, "lineage=");
+	struct jsl_retention_entry e = {
+		.id = volume__snapshot_id(found->id),
+		.is_extra = find_tag(found->tags, EXTRA) != NULL,
+		.time_ms = found->time_ms,
+		.bytes = found->bytes,
+		.lineage_ms = lineage != NULL ? strtoull(lineage, NULL, 10) : 0};
 
-	opts.kind = chore == JSL_CHORE_VERIFY ? JSL_VOLUME_VERIFY : JSL_VOLUME_EXPIRE;
-	opts.read_percent = v->snapshots.agenda.is_suspect ? 100 : VERIFIED_PERCENT;
-	return opts;
+	for (enum jsl_retention_kind kind = JSL_KIND_PERIODIC; kind < JSL_KINDS; kind++)
+		if (find_tag(found->tags, kind_names[kind]) != NULL)
+			e.kind = kind;
+	store__volume_snapshot__init(snapshot);
+	snapshot->id = (char *)found->id;
+	snapshot->time = found->time_ms;
+	snapshot->kind = (char *)kind_names[e.kind];
+	JSL_STORE_SET(snapshot, bytes, found->bytes);
+	if (version != NULL)
+		JSL_STORE_SET(snapshot, version, strtoull(version, NULL, 10));
+	if (generation != NULL)
+		JSL_STORE_SET(snapshot, generation, strtoull(generation, NULL, 16));
+	if (generation == NULL ||
+	    (find_tag(found->tags, OF_0_5) != NULL &&
+	     (e.kind == JSL_KIND_REPLACED || e.kind == JSL_KIND_COMMAND)))
+		e.kind = JSL_KIND_FOREIGN;
+	return e;
 }
 
 /* ---- outcomes ---- */
 
-void volume__note_unsaved(struct peer_volume *v, const struct jsl_arbiter_action *save)
-{
-	struct volume_snapshots *s = &v->snapshots;
-	uint32_t dir =
-		save->state
-			.dirs[save->change == JSL_ARBITER_SWITCHED ? JSL_ARBITER_REPLACED
-								   : JSL_ARBITER_SPARE];
-
-	if (save->change == JSL_ARBITER_ARMED || save->change == JSL_ARBITER_SWITCHED) {
-		s->origins[dir].time_ms = volume_now_ms();
-		s->origins[dir].version = served_version(v);
-		s->origins[dir].is_command =
-			(v->arbiter.trial & JSL_ARBITER_COMMAND) != 0;
-	}
-	if (save->change == JSL_ARBITER_SWITCHED) {
-		s->has_exported_replaced = false;
-		jsl_agenda_invalidate(&s->agenda, volume_now_ms());
-	}
-	if (save->change == JSL_ARBITER_GIVEN_UP)
-		volume__note(v,
-			     "the data from before the last release or command gets no "
-			     "snapshot, "
-			     "because its directory is needed before the upload is done");
-}
-
 static void set_fault(struct peer_volume *v, enum volume_fault fault, bool has_failed,
 		      const char *what, const char *cause)
 {
-	char *text = v->snapshots.faults[fault];
+	char *text = v->faults[fault];
 
 	if (!has_failed) {
 		text[0] = '\0';
 		return;
 	}
-	snprintf(text, sizeof(v->snapshots.faults[fault]), "%s: %.*s", what,
+	snprintf(text, sizeof(v->faults[fault]), "%s: %.*s", what,
 		 (int)sizeof(v->task.message), cause);
 	volume__note(v, "%s", text);
 }
 
-void volume__end_snapshot(struct peer_volume *v, bool has_succeeded)
+static void end_snapshot(struct peer_volume *v, const struct jsl_step *step)
 {
-	struct volume_snapshots *s = &v->snapshots;
-	const struct volume_task *t = &v->task;
-
-	set_fault(v, VOLUME_FAULT_SNAPSHOT, !has_succeeded,
-		  "the last snapshot has failed", t->message);
-	volume__mark_dirty(v);
-	if (!has_succeeded) {
-		jsl_agenda_failed(&s->agenda, volume_now_ms(),
-				  t->err == -ENOSPC && t->order.kind == JSL_ARBITER_READ);
+	if (step->outcome == JSL_PLANNER_LOST)
 		return;
-	}
-	if (v->step.source == JSL_ARBITER_LIVE)
-		jsl_agenda_saved(&s->agenda, v->step.data_ms, t->digest,
-				 v->step.had_writer);
-	if (t->snapshot[0] == '\0')
-		return;
-	jsl_agenda_added(&s->agenda, volume_now_ms(), expiry_of(kind_of_step(v)));
-	if (v->step.source == JSL_ARBITER_LIVE) {
-		snprintf(s->last_id, sizeof(s->last_id), "%s", t->snapshot);
-		s->last_ms = v->step.data_ms;
-	}
-	if (kind_of_step(v) != PERIODIC)
-		volume__note(v, "the snapshot %s (%s) is stored", t->snapshot,
-			     kind_names[kind_of_step(v)]);
+	set_fault(v, VOLUME_FAULT_SNAPSHOT, step->outcome != JSL_PLANNER_DONE,
+		  "the last snapshot has failed",
+		  step->outcome == JSL_PLANNER_NO_ROOM ? VOLUME_NO_ROOM
+						       : v->task.message);
+	if (step->is_new && step->makes != JSL_KIND_PERIODIC)
+		volume__note(v, "the snapshot %08" PRIx32 " (%s) is stored", step->id,
+			     kind_names[step->makes]);
 }
 
-/* The lock of another host expires within half an hour, and the chore is repeated. */
-void volume__end_upkeep(struct peer_volume *v, const struct jsl_volume_result *result)
+/* The lock of another host expires within half an hour, and the step is repeated. */
+static void end_upkeep(struct peer_volume *v, const struct jsl_step *step)
 {
-	struct jsl_agenda *agenda = &v->snapshots.agenda;
-	const char *cause = result->message;
-	bool has_failed = result->err != 0;
-	enum jsl_chore chore = v->step.chore;
+	const char *cause = v->step.message;
+	bool has_failed = step->err != 0;
 
-	jsl_agenda_done(agenda, volume_now_ms(), chore, !has_failed);
-	volume__mark_dirty(v);
-	if (result->err == -EBUSY || chore == JSL_CHORE_PRUNE)
+	if (step->err == -EBUSY || step->kind == JSL_STEP_PRUNE || step->ends_request)
 		return;
-	if (chore != JSL_CHORE_VERIFY) {
+	if (step->kind == JSL_STEP_EXPIRE)
 		set_fault(v, VOLUME_FAULT_EXPIRE, has_failed,
 			  "old snapshots cannot be deleted", cause);
-	} else if (result->err != -EBADMSG) {
+	else if (step->err != -EBADMSG)
 		set_fault(v, VOLUME_FAULT_VERIFY, has_failed,
 			  "the repository cannot be verified", cause);
-	} else {
-		jsl_agenda_damaged(agenda);
+	else
 		set_fault(v, VOLUME_FAULT_VERIFY, has_failed,
 			  "the repository is damaged, and new snapshots may be too; "
 			  "repair it or move it away, and take a snapshot",
 			  cause);
-	}
+}
+
+static void end_switch(struct peer_volume *v, const struct jsl_step *step)
+{
+	if (step->kind == JSL_STEP_IMPORT)
+		volume__note(v, "an import has replaced the data of the volume");
+	else
+		volume__note(v, "the volume has the data of the snapshot %.*s",
+			     JSL_SNAPSHOT_ID_MIN, v->request.snapshot);
+	v->all->callbacks->on_reopen(v->all->arg, v->planner.view.arbiter.newest.number);
+}
+
+static void review_loss(struct peer_volume *v)
+{
+	const struct jsl_inventory *inv = &v->planner.inventory;
+	char remedy[PEER_VOLUME_TEXT_MAX / 2];
+
+	if (inv->is_lost == (v->faults[VOLUME_FAULT_LOSS][0] != '\0'))
+		return;
+	snprintf(remedy, sizeof(remedy),
+		 "check that its disk is mounted; if they are gone for good, an "
+		 "administrator ends this warning with `jsl-client volume %s forget "
+		 "%08" PRIx32 "`",
+		 v->record->name, inv->witness_id);
+	set_fault(v, VOLUME_FAULT_LOSS, inv->is_lost,
+		  "the repository has lost its earlier snapshots", remedy);
+}
+
+void volume__end_step(struct peer_volume *v, const struct jsl_step *step)
+{
+	review_loss(v);
+	if (step->outcome == JSL_PLANNER_CANCELLED)
+		return;
+	if (step->kind == JSL_STEP_SNAPSHOT)
+		end_snapshot(v, step);
+	else if (jsl_step_is_upkeep(step->kind))
+		end_upkeep(v, step);
+	else if (jsl_step_replaces(step->kind) && step->outcome == JSL_PLANNER_DONE)
+		end_switch(v, step);
 }

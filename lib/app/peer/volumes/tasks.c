@@ -13,9 +13,7 @@ static void on_step(void *arg, enum jsl_volume_step step)
 {
 	struct peer_volume *v = arg;
 
-	if (step == JSL_VOLUME_COPIED)
-		v->step.data_ms = volume_now_ms();
-	jsl_arbiter_step(&v->arbiter, step);
+	jsl_planner_reached(&v->planner, volume_now_ms(), step);
 	volumes__wake(v->all);
 }
 
@@ -23,6 +21,8 @@ static void on_progress(void *arg, uint64_t bytes, uint64_t total_bytes)
 {
 	struct peer_volume *v = arg;
 
+	if (bytes > v->step.bytes)
+		jsl_planner_progress(&v->planner, volume_now_ms());
 	v->step.bytes = bytes;
 	v->step.total_bytes = total_bytes;
 	volumes__wake(v->all);
@@ -63,7 +63,6 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 		t->err = result->err;
 		t->bytes = result->bytes;
 		t->files = result->files;
-		t->digest = result->digest;
 		snprintf(t->snapshot, sizeof(t->snapshot), "%s", result->snapshot);
 		snprintf(t->message, sizeof(t->message), "%s", result->message);
 	}
@@ -73,7 +72,11 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 					       : t->order.dir);
 	else if (result->err == 0 && result->message[0] != '\0')
 		volume__note(v, "export: %s", result->message);
-	jsl_arbiter_task_ended(&v->arbiter, result->err == 0);
+	jsl_planner_task_ended(
+		&v->planner, volume_now_ms(),
+		&(struct jsl_planner_result){.err = result->err,
+					     .id = volume__snapshot_id(result->snapshot),
+					     .digest = result->digest});
 	jsl_volume_task_free(jsl_steal(&t->running));
 	volumes__wake(v->all);
 }
@@ -98,7 +101,7 @@ static void launch_export(struct peer_volume *v)
 
 	launch(v, v->task.order.dir,
 	       (struct jsl_volume_task_opts){.kind = JSL_VOLUME_EXPORT,
-					     .compression = v->job.compression,
+					     .compression = v->request.compression,
 					     .on_end = on_end});
 	if (v->task.running == NULL)
 		return;
@@ -109,24 +112,34 @@ static void launch_export(struct peer_volume *v)
 
 static void launch_backup(struct peer_volume *v)
 {
-	struct jsl_volume_task_opts opts = {
-		.kind = JSL_VOLUME_BACKUP, .on_progress = on_progress, .on_end = on_end};
-	char tags[PEER_VOLUME_TEXT_MAX];
+	const struct jsl_step *step = &v->planner.step;
+	char tags[PEER_VOLUME_TEXT_MAX], twin[JSL_SNAPSHOT_ID_MIN + 1];
+	char witness[JSL_SNAPSHOT_ID_MIN + 1];
 
-	volume__describe_backup(v, v->task.order.dir, &opts, tags);
-	launch(v, v->task.order.dir, opts);
+	launch(v, v->task.order.dir,
+	       (struct jsl_volume_task_opts){
+		       .kind = JSL_VOLUME_BACKUP,
+		       .tags = volume__tags(v, tags),
+		       .time_ms = step->time_ms,
+		       .digest = step->twin.digest,
+		       .twin = volume__snapshot_text(step->twin.id, twin),
+		       .witness = volume__snapshot_text(step->witness, witness),
+		       .is_urgent = v->request.is_of_move ||
+				    jsl_arbiter_awaits_upload(&v->planner.arbiter),
+		       .on_progress = on_progress,
+		       .on_end = on_end});
 }
 
 static void launch_fill(struct peer_volume *v)
 {
-	bool restores = v->step.kind == VOLUME_STEP_RESTORE;
+	bool restores = v->planner.step.kind == JSL_STEP_RESTORE;
 
 	/* A move takes a volume that has outgrown its size as it is. */
 	launch(v, v->task.order.dir,
 	       (struct jsl_volume_task_opts){
 		       .kind = restores ? JSL_VOLUME_RESTORE : JSL_VOLUME_IMPORT,
-		       .archive = v->job.archive,
-		       .snapshot = restores ? v->job.snapshot : NULL,
+		       .archive = v->request.archive,
+		       .snapshot = restores ? v->request.snapshot : NULL,
 		       .max_bytes =
 			       volume_is_arriving(v) ? 0 : v->record->size_mb * VOLUME_MB,
 		       .on_progress = on_progress,
@@ -144,7 +157,7 @@ void volume__start_task(struct peer_volume *v, const struct jsl_arbiter_action *
 		launch(v, a->dir,
 		       (struct jsl_volume_task_opts){.kind = JSL_VOLUME_CLEAR,
 						     .on_end = on_end});
-	else if (v->step.kind == VOLUME_STEP_SNAPSHOT)
+	else if (v->planner.step.kind == JSL_STEP_SNAPSHOT)
 		launch_backup(v);
 	else
 		launch_export(v);

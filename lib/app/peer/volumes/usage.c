@@ -41,7 +41,7 @@ bool volumes__disk_is_full(const struct peer_volumes *all)
 
 uint64_t volume__used_bytes(const struct peer_volume *v)
 {
-	const struct jsl_arbiter_claim *holder = v->arbiter.holder;
+	const struct jsl_arbiter_claim *holder = v->planner.arbiter.holder;
 	uint64_t bytes = v->sizes[volume_live_dir(v)].bytes;
 
 	if (holder != NULL)
@@ -86,7 +86,7 @@ void volume__forget_size(struct peer_volume *v, uint32_t dir)
 static bool may_have_grown(const struct peer_volume *v, uint64_t now_us,
 			   uint64_t free_bytes)
 {
-	const struct jsl_arbiter_claim *holder = v->arbiter.holder;
+	const struct jsl_arbiter_claim *holder = v->planner.arbiter.holder;
 
 	if (holder == NULL ||
 	    jsl_instance_cpu_us(volume_claim_of(holder)->jvm) == v->measured_cpu_us)
@@ -119,7 +119,7 @@ static struct peer_volume *choose(const struct peer_volumes *all, uint32_t *ret_
 	for (size_t role = 0; next == NULL && role < JSL_ARBITER_ROLES; role++) {
 		for (size_t i = 0; i < all->by_id.n; i++) {
 			struct peer_volume *v = jsl_order_at(&all->by_id, i);
-			uint32_t dir = v->arbiter.state.dirs[role];
+			uint32_t dir = v->planner.arbiter.state.dirs[role];
 
 			if (!v->sizes[dir].is_due || !v->exists || v->is_doomed ||
 			    v->damage != 0 ||
@@ -157,9 +157,9 @@ static void note_activity(struct peer_volume *v, uint64_t now_us)
 {
 	v->measured_us = now_us;
 	v->measured_free_bytes = volumes__free_bytes(v->all);
-	if (v->arbiter.holder != NULL)
-		v->measured_cpu_us =
-			jsl_instance_cpu_us(volume_claim_of(v->arbiter.holder)->jvm);
+	if (v->planner.arbiter.holder != NULL)
+		v->measured_cpu_us = jsl_instance_cpu_us(
+			volume_claim_of(v->planner.arbiter.holder)->jvm);
 }
 
 uint64_t volumes__measure(struct peer_volumes *all, uint64_t now_us)

@@ -42,9 +42,8 @@ static struct peer_volume *add_volume(struct peer_volumes *all, uint64_t id,
 	}
 	*v = (struct peer_volume){
 		.all = all, .id = id, .state = *state, .pause_end_us = UINT64_MAX};
-	jsl_arbiter_init(&v->arbiter, state);
-	jsl_agenda_init(&v->snapshots.agenda, volume_now_ms(),
-			all->owner->daemon->conf->volumes.snapshot_interval_ms);
+	jsl_planner_init(&v->planner, volume_now_ms(),
+			 all->owner->daemon->conf->volumes.snapshot_interval_ms, state);
 	jsl_list_init(&v->claims);
 	jsl_lane_init(&v->writer.lane);
 	for (uint32_t dir = 0; dir < JSL_ARBITER_ROLES; dir++)
@@ -60,46 +59,11 @@ static void free_volume(struct peer_volume *v)
 	volume__stop_measuring(v);
 	jsl_volume_task_free(v->task.running);
 	jsl_volume_task_free(v->step.upkeep);
-	jsl_stream_unref(v->job.archive);
+	free(v->step.listed);
+	jsl_stream_unref(v->request.archive);
 	jsl_blob_unref(v->writer.bytes);
 	jsl_store_release(v->record);
 	free(v);
-}
-
-static struct jsl_arbiter_state state_of(const Volume__File *file)
-{
-	struct jsl_arbiter_state state = JSL_ARBITER_STATE_INIT;
-
-	if (file == NULL)
-		return state;
-	memcpy(state.dirs, file->dirs, sizeof(state.dirs));
-	state.has_undo = file->has_undo;
-	state.is_halted = file->is_halted;
-	state.unsaved = file->unsaved;
-	state.history = file->history;
-	state.served.number = file->served_number;
-	state.served.revision = file->served_revision;
-	return state;
-}
-
-static void load_snapshots(struct peer_volume *v, const Volume__File *file)
-{
-	struct volume_snapshots *s = &v->snapshots;
-
-	for (size_t dir = 0; dir < JSL_ARBITER_ROLES; dir++) {
-		s->origins[dir].time_ms = file->origins[dir]->time;
-		s->origins[dir].version = file->origins[dir]->version;
-		s->origins[dir].is_command = file->origins[dir]->is_command;
-	}
-	s->agenda.due_ms = file->snapshot_due;
-	s->agenda.verified_ms = file->verified;
-	s->agenda.digest = file->digest;
-	if (file->repository != v->all->repositories.hash) {
-		jsl_agenda_invalidate(&s->agenda, volume_now_ms());
-	} else if (file->last_snapshot != NULL) {
-		snprintf(s->last_id, sizeof(s->last_id), "%s", file->last_snapshot->id);
-		s->last_ms = file->last_snapshot->time;
-	}
 }
 
 static int load_volume(void *arg, uint64_t id)
@@ -112,7 +76,7 @@ static int load_volume(void *arg, uint64_t id)
 
 	if (r == 0)
 		r = volume_check_dirs(&all->disk, id);
-	state = state_of(r == 0 ? file : NULL);
+	state = r == 0 ? volume__state_of(file) : JSL_ARBITER_STATE_INIT;
 	v = add_volume(all, id, &state);
 	if (v == NULL)
 		return -ENOMEM;
@@ -122,13 +86,8 @@ static int load_volume(void *arg, uint64_t id)
 		jsl_log_write(&all->owner->log, JSL_LOG_WARN, "node",
 			      "the volume in %s/%016" PRIx64 " is damaged: %s",
 			      all->disk.dir, id, jsl_strerror(r));
-	if (file == NULL)
-		return 0;
-	v->record = jsl_steal(&file->record);
-	v->writer.saved_generation = v->record->generation;
-	v->discarded_ms = file->discarded;
-	v->replaced_ms = file->replaced;
-	load_snapshots(v, file);
+	if (file != NULL)
+		volume__decode(v, file);
 	return 0;
 }
 
@@ -146,6 +105,9 @@ static void create_volume(struct peer_volumes *all, const Store__Volume *record)
 		return;
 	v->record = jsl_steal(&own);
 	v->writer.is_dirty = true;
+	if (volume_is_arriving(v))
+		jsl_planner_inherit(&v->planner, volume_now_ms(),
+				    volume__snapshot_id(v->record->move->snapshot));
 }
 
 /* ---- the timer ---- */
@@ -169,12 +131,31 @@ static uint64_t advance(struct peer_volume *v, uint64_t now_us)
 	}
 	volume__review_access(v,
 			      find_record(jsl_catalog_volumes(v->all->catalog), v->id));
-	volume__review_steps(v);
 	if (v->exists)
 		at_us = volume__act(v, now_us);
 	if (v->is_doomed)
 		volume__destroy(v, now_us);
 	return jsl_min(at_us, volume__write(v, now_us));
+}
+
+/* V1. The catalog has the records of the former id until the leader has the next report.
+ */
+static void leave_if_cloned(struct peer_volumes *all, const Store__DiskVolumes *records)
+{
+	int r;
+
+	if (records == NULL || records->disk != all->disk.id ||
+	    !jsl_disk_is_clone(records, all->owner->self->id))
+		return;
+	r = volume_disk_renew_id(&all->disk);
+	volume_repositories_set_disk(&all->repositories, all->disk.id);
+	jsl_log_write(&all->owner->log, JSL_LOG_WARN, "node",
+		      "%s is a copy of a directory that worker %" PRIu64
+		      " also has, so its volumes are now old copies; jsl-client volumes "
+		      "lists them%s%s",
+		      all->disk.dir, records->duplicate,
+		      r < 0 ? ". Its new disk-id cannot be stored: " : "",
+		      r < 0 ? jsl_strerror(r) : "");
 }
 
 static void on_timer(evutil_socket_t fd, short what, void *arg)
@@ -186,6 +167,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 
 	(void)fd;
 	(void)what;
+	leave_if_cloned(all, records);
 	if (now_us >= all->searched_us + SEARCH_US) {
 		volume_repositories_find_restic(&all->repositories);
 		all->searched_us = now_us;
@@ -222,8 +204,13 @@ static void on_complete(void *arg)
 
 static void explain_wait(const struct peer_volume *v, struct peer_claim *c)
 {
-	if (v->arbiter.operation == JSL_ARBITER_EXPORT ||
-	    v->arbiter.operation == JSL_ARBITER_IMPORT)
+	const struct jsl_arbiter *a = &v->planner.arbiter;
+
+	if (jsl_arbiter_awaits_upload(a))
+		v->all->callbacks->on_wait(
+			c, "the start waits until earlier data of the volume "
+			   "is stored as a snapshot");
+	else if (a->running == JSL_STEP_EXPORT || jsl_step_replaces(a->running))
 		v->all->callbacks->on_wait(c, "the start waits for an export, import or "
 					      "restore of the volume");
 	else if (volume__used_bytes(v) >= SLOW_COPY_BYTES)
@@ -241,7 +228,7 @@ bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim
 		return false;
 	c->volume = v;
 	jsl_list_push_back(&v->claims, &c->link);
-	jsl_arbiter_claim(&v->arbiter, &c->core);
+	jsl_arbiter_claim(&v->planner.arbiter, &c->core);
 	if (c->core.is_candidate || (c->core.flags & JSL_ARBITER_COMMAND) != 0)
 		explain_wait(v, c);
 	volumes__wake(all);
@@ -269,7 +256,8 @@ void peer_claim_fail(struct peer_claim *c)
 	const struct peer_volume *v = c->volume;
 	char text[PEER_VOLUME_TEXT_MAX];
 
-	if (v != NULL && v->arbiter.holder == &c->core && v->arbiter.state.is_halted)
+	if (v != NULL && v->planner.arbiter.holder == &c->core &&
+	    v->planner.arbiter.state.is_halted)
 		v->all->callbacks->on_wait(c, volume__explain_halt(v, text));
 }
 
@@ -279,12 +267,12 @@ void peer_claim_drop(struct peer_claim *c)
 
 	if (v == NULL)
 		return;
-	if (v->arbiter.holder == &c->core) {
+	if (v->planner.arbiter.holder == &c->core) {
 		v->sizes[volume_live_dir(v)].is_due = true;
 		v->pause_end_us = UINT64_MAX;
 	}
 	jsl_list_remove(&c->link);
-	jsl_arbiter_drop(&v->arbiter, &c->core);
+	jsl_arbiter_drop(&v->planner.arbiter, &c->core);
 	volumes__wake(v->all);
 }
 

@@ -3,12 +3,9 @@
 #define JSL_PEER_VOLUMES_VOLUMES_INT_H
 
 /*
- * The parts of a worker's volumes. Each event goes to an arbiter, and wakes the timer.
- * The timer compares the volumes with the catalog, and carries out their actions.
- *
- * A *job* is what a gateway or a move asks of a volume. It takes one or more *steps*,
- * each of which is a transfer of the arbiter or a task in the repository. Without a job,
- * the agenda chooses the steps.
+ * The parts of a worker's volumes. Each event goes to the planner of a volume, and wakes
+ * the timer. The timer compares the volumes with the catalog, and carries out the actions
+ * of their planners. The decisions are all made there (app/volumes/planner.h).
  */
 
 #include "app/disk/threads.h"
@@ -17,12 +14,17 @@
 #include "app/peer/volumes/volumes.h"
 #include "app/store/model/copies.h"
 #include "app/store/model/order.h"
-#include "app/volumes/agenda.h"
+#include "app/volumes/planner.h"
 #include "base/clock.h"
 #include "functions.pb-c.h"
 
 #define VOLUME_MB	   (UINT64_C(1) << 20)
 #define VOLUME_REPLY(code) FUNCTIONS__VOLUME_REPLY__CODE__##code
+#define VOLUME_NO_ROOM                                                               \
+	"the worker has no room for another copy of the volume, and must keep the "  \
+	"earlier data until a snapshot has it; repair the repository, or free some " \
+	"space "                                                                     \
+	"on the worker's disk"
 
 /** The writes of the state file, which run in a thread. */
 struct volume_writer {
@@ -31,6 +33,7 @@ struct volume_writer {
 	struct jsl_blob *bytes; /* of the running write */
 	bool is_running, is_dirty;
 	bool is_awaited, is_answer; /* by the arbiter; the running write has its state */
+	bool needs_sync, syncs;	    /* the live data comes first; in the running write */
 	int result;		    /* of the running write; only the thread sets it */
 	int err;		    /* of the last write */
 	uint64_t retry_us;
@@ -44,7 +47,6 @@ struct volume_task {
 	int err;
 	char message[PEER_VOLUME_TEXT_MAX / 2];
 	uint64_t bytes, files;
-	uint64_t digest;
 	char snapshot[JSL_SNAPSHOT_ID_MIN + 1];
 };
 
@@ -54,76 +56,36 @@ struct volume_size {
 	bool is_known, is_due;
 };
 
-enum volume_job_kind {
-	VOLUME_NO_JOB,
-	VOLUME_JOB_EXPORT,
-	VOLUME_JOB_IMPORT,
-	VOLUME_JOB_SNAPSHOT,
-	VOLUME_JOB_RESTORE,
-	VOLUME_JOB_DEPART, /* the last snapshot at the source of a move */
-	VOLUME_JOB_ARRIVE, /* the restore at its target */
-};
-
-struct volume_job {
-	enum volume_job_kind kind;
-	uint64_t request_id;	    /* 0: the reply is sent, or nobody waits for it */
-	bool is_cancelled;	    /* it ends with its step */
+/** What the planner need not know about its request. */
+struct volume_request {
+	uint64_t id;		    /* 0: the reply is sent, or nobody waits for it */
 	struct jsl_stream *archive; /* of an import */
 	enum jsl_volume_compression compression;
-	enum jsl_arbiter_role source; /* of an export */
-	bool is_of_old_copy;
-	bool is_periodic;			/* a snapshot: as if it were due */
-	char snapshot[JSL_SNAPSHOT_ID_MAX + 1]; /* to restore */
-};
-
-enum volume_step_kind {
-	VOLUME_NO_STEP,
-	VOLUME_STEP_EXPORT,
-	VOLUME_STEP_IMPORT,
-	/* The following ones run restic. */
-	VOLUME_STEP_RESTORE,
-	VOLUME_STEP_SNAPSHOT,
-	VOLUME_STEP_UPKEEP,
+	bool is_of_old_copy, is_of_move;
+	char snapshot[JSL_SNAPSHOT_ID_MAX + 1]; /* to restore or to forget */
 };
 
 /* Each lane limits how many steps of a worker run restic at once. */
 enum volume_lane { VOLUME_BACKGROUND, VOLUME_FOREGROUND, VOLUME_LANES };
 
+/** Likewise about its step. */
 struct volume_step {
-	enum volume_step_kind kind;
-	enum jsl_arbiter_role source; /* of a snapshot */
-	enum jsl_chore chore;	      /* of the upkeep */
-	bool is_for_job, ends_job;
-
-	/* Of a step that has begun. */
 	enum volume_lane lane;
-	bool is_cancelled;
-	bool is_periodic;  /* its snapshot */
-	bool had_writer;   /* at any time */
 	uint64_t pause_us; /* the limit of the next pause */
-	uint64_t data_ms;  /* when the data of its snapshot was live */
 	uint64_t bytes, total_bytes;
 	struct jsl_volume_task *upkeep;
+	struct jsl_retention_entry *listed; /* by that task */
+	size_t n_listed;
+	char message[PEER_VOLUME_TEXT_MAX / 2]; /* of its failure */
 };
 
-/* Each one lasts until the same work succeeds. The first one is the worst. */
+/* Each one lasts until the same step succeeds. The first one is the worst. */
 enum volume_fault {
 	VOLUME_FAULT_SNAPSHOT,
+	VOLUME_FAULT_LOSS,
 	VOLUME_FAULT_VERIFY,
 	VOLUME_FAULT_EXPIRE,
 	VOLUME_FAULTS
-};
-
-struct volume_snapshots {
-	struct jsl_agenda agenda;
-	struct {
-		uint64_t time_ms, version;
-		bool is_command;
-	} origins[JSL_ARBITER_ROLES]; /* of the unsaved directories, by their numbers */
-	char last_id[JSL_SNAPSHOT_ID_MIN + 1]; /* of the live data, or "" */
-	uint64_t last_ms;
-	bool has_exported_replaced;
-	char faults[VOLUME_FAULTS][PEER_VOLUME_TEXT_MAX * 3 / 4]; /* "": none */
 };
 
 /** The outcome of this directory's part in the move with its present generation. */
@@ -136,7 +98,7 @@ struct volume_move {
 struct peer_volume {
 	struct peer_volumes *all;
 	uint64_t id;
-	struct jsl_arbiter arbiter;
+	struct jsl_planner planner;
 	struct jsl_list claims;
 
 	/* The state file, as the next write will have it. */
@@ -146,16 +108,18 @@ struct peer_volume {
 	bool exists;
 	int damage; /* 0, or why the files are unusable; then they are never written */
 
+	enum jsl_arbiter_access access;
 	char obstacle[PEER_VOLUME_TEXT_MAX]; /* why it cannot be mounted, or "" */
 	bool is_full;			     /* the obstacle is its size, or its disk */
 	bool is_unclaimed;		     /* or that no record matches it */
+	bool was_unclaimed;		     /* and it has not been usable since */
 
 	struct volume_writer writer;
 	struct volume_task task;
-	struct volume_job job;
+	struct volume_request request;
 	struct volume_step step;
 	uint64_t turn; /* the number of its last step that ran restic */
-	struct volume_snapshots snapshots;
+	char faults[VOLUME_FAULTS][PEER_VOLUME_TEXT_MAX * 3 / 4]; /* "": none */
 	struct volume_move move;
 	bool awaits_lock, has_outlived_tasks;
 	uint64_t pause_end_us; /* UINT64_MAX: no instance is paused */
@@ -205,7 +169,7 @@ struct peer_volumes {
 
 static inline uint32_t volume_live_dir(const struct peer_volume *v)
 {
-	return v->arbiter.state.dirs[JSL_ARBITER_LIVE];
+	return v->planner.arbiter.state.dirs[JSL_ARBITER_LIVE];
 }
 
 /** True if this directory is the target of a move, and has not been committed. */
@@ -234,13 +198,13 @@ enum jsl_arbiter_access volume__access_of(struct peer_volume *v,
 const char *volume__explain_halt(const struct peer_volume *v,
 				 char ret_text[PEER_VOLUME_TEXT_MAX]);
 /** Returns NULL, or why the data of @v cannot be read or replaced. A full volume can. */
-const char *volume__obstacle_to_job(const struct peer_volume *v,
-				    const struct volume_job *job);
-/** Tell the arbiter what the catalog and the disk allow. @record may be NULL. */
+const char *volume__obstacle_to(const struct peer_volume *v,
+				const struct volume_request *request);
+/** Tell the planner what the catalog and the disk allow. @record may be NULL. */
 void volume__review_access(struct peer_volume *v, const Store__Volume *record);
 
 /* actions.c */
-/** Carry out the actions of the arbiter. Returns when to call this again. */
+/** Carry out the actions of the planner. Returns when to call this again. */
 uint64_t volume__act(struct peer_volume *v, uint64_t now_us);
 
 /* listings.c */
@@ -254,9 +218,10 @@ void volumes__start_listing(struct peer_volumes *all);
 /* moves.c */
 /** The first record (given) of the directory that @record moves to @disk, or NULL. */
 Store__Volume *volume__record_of_arrival(const Store__Volume *record, uint64_t disk);
-/** Begin or cancel the job of a move. @record is that of the catalog if it has a move. */
+/** Begin or cancel the request of a move. @record is that of the catalog if it has a
+ * move. */
 void volume__review_move(struct peer_volume *v, const Store__Volume *record);
-/** That job has ended. @problem is NULL after a success. */
+/** That request has ended. @problem is NULL after a success. */
 void volume__end_move(struct peer_volume *v, const char *problem);
 
 /* notify.c */
@@ -273,10 +238,11 @@ void volumes__refuse(const struct peer_volumes *all, uint64_t id,
 		     Functions__VolumeReply__Code code, const char *message);
 /** The archive of the export (borrowed) is ready to be read. */
 void volume__send_archive(struct peer_volume *v, struct jsl_stream *archive);
-/** End the job with the outcome of its last task, or with the @obstacle if not NULL. */
-void volume__end_job(struct peer_volume *v, bool has_succeeded, const char *obstacle);
+void volume__end_request(struct peer_volume *v, const struct jsl_planner_action *end);
 
 /* report.c */
+/** The word for a step that sets data aside (static), or NULL for NONE. */
+char *volume__cause_str(enum jsl_step_kind cause);
 void volumes__report(struct peer_volumes *all);
 
 /* snapshots.c */
@@ -284,34 +250,37 @@ void volumes__report(struct peer_volumes *all);
 int volumes__start_restic(struct peer_volumes *all, uint64_t id,
 			  const struct jsl_volume_task_opts *opts,
 			  struct jsl_volume_task **ret_task);
-/** Set the options for the backup of @dir, which borrow @ret_tags. */
-void volume__describe_backup(struct peer_volume *v, uint32_t dir,
-			     struct jsl_volume_task_opts *opts,
-			     char ret_tags[PEER_VOLUME_TEXT_MAX]);
-/** Read such tags into @snapshot. */
-void volume__parse_tags(const char *tags, Store__VolumeSnapshot *snapshot);
-/** The options for an expiry, a pruning or a verification. */
-struct jsl_volume_task_opts volume__upkeep_opts(const struct peer_volume *v,
-						enum jsl_chore chore);
-/** The arbiter saves a new state. */
-void volume__note_unsaved(struct peer_volume *v, const struct jsl_arbiter_action *save);
-/* A step has ended without being cancelled. */
-void volume__end_snapshot(struct peer_volume *v, bool has_succeeded);
-void volume__end_upkeep(struct peer_volume *v, const struct jsl_volume_result *result);
+/** The id of the core for @text, or 0 unless it begins with 8 hexadecimal digits. */
+uint32_t volume__snapshot_id(const char *text);
+/** Returns @ret_text with these digits, or NULL for 0. */
+char *volume__snapshot_text(uint32_t id, char ret_text[JSL_SNAPSHOT_ID_MIN + 1]);
+/** Writes the tags for the snapshot of the step. Returns @ret_tags. */
+const char *volume__tags(const struct peer_volume *v,
+			 char ret_tags[PEER_VOLUME_TEXT_MAX]);
+/** Describes @found for a gateway, in @snapshot, and for the core. */
+struct jsl_retention_entry volume__read_tags(const struct jsl_volume_snapshot *found,
+					     Store__VolumeSnapshot *snapshot);
+/** Note what a step has done, in the function's log and in the faults. */
+void volume__end_step(struct peer_volume *v, const struct jsl_step *step);
 
-/* steps.c */
-/** Cancel what is no longer wanted, and begin a step that needs no turn. */
-void volume__review_steps(struct peer_volume *v);
-void volume__cancel_job(struct peer_volume *v);
-/** The transfer of the step has ended. */
-void volume__finish_step(struct peer_volume *v, const struct jsl_arbiter_action *a);
-/** Begin the steps whose turn it is. Returns when to call this again. */
-uint64_t volumes__take_turns(struct peer_volumes *all, uint64_t now_us);
+/* state_file.c */
+/** The bytes of the next state file (given), or NULL without memory. */
+struct jsl_blob *volume__encode(struct peer_volume *v);
+struct jsl_arbiter_state volume__state_of(const Volume__File *file);
+/** Takes the rest of @file, including its record. */
+void volume__decode(struct peer_volume *v, Volume__File *file);
 
 /* tasks.c */
 void volume__start_task(struct peer_volume *v, const struct jsl_arbiter_action *a);
 /** Empty the next directory of a doomed volume, and finally remove it. */
 void volume__destroy(struct peer_volume *v, uint64_t now_us);
+
+/* turns.c */
+/** Begin the steps whose turn it is. Returns when to call this again. */
+uint64_t volumes__take_turns(struct peer_volumes *all, uint64_t now_us);
+
+/* upkeep.c */
+void volume__start_upkeep(struct peer_volume *v, enum jsl_planner_action_kind kind);
 
 /* usage.c */
 /** The free space of the disk beyond its reserve. */

@@ -8,7 +8,10 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
+#include <stdio.h>
+#include <unistd.h>
 
 #include <jsl/err.h>
 
@@ -21,6 +24,17 @@
 
 #define volume_of(t) jsl_container_of(t, struct peer_volume, writer.task)
 
+/* V4. Only sandboxes enter the data, so this syncs its whole file system. */
+static int sync_data(const struct volume_disk *disk, uint64_t id)
+{
+	char path[PATH_MAX];
+	jsl_autoclose int fd = -1;
+
+	snprintf(path, sizeof(path), "%s/%016" PRIx64, disk->dir, id);
+	fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	return fd < 0 || syncfs(fd) < 0 ? -errno : 0;
+}
+
 /* A write without bytes is the removal. */
 static bool run(struct jsl_task *task)
 {
@@ -28,6 +42,9 @@ static bool run(struct jsl_task *task)
 	const struct volume_disk *disk = &v->all->disk;
 	struct volume_writer *w = &v->writer;
 
+	w->result = w->syncs ? sync_data(disk, v->id) : 0;
+	if (w->result < 0)
+		return false;
 	if (w->bytes == NULL)
 		w->result = volume_remove(disk, v->id);
 	else if (v->exists)
@@ -70,48 +87,12 @@ static void end(struct jsl_task *task)
 	if (!w->is_answer)
 		return;
 	w->is_awaited = false;
-	jsl_arbiter_saved(&v->arbiter);
+	jsl_arbiter_saved(&v->planner.arbiter);
 }
 
 void volume__mark_dirty(struct peer_volume *v)
 {
 	v->writer.is_dirty |= v->damage == 0 && !v->is_doomed;
-}
-
-static struct jsl_blob *encode(struct peer_volume *v)
-{
-	struct volume_snapshots *s = &v->snapshots;
-	Volume__Origin origins[JSL_ARBITER_ROLES], *list[JSL_ARBITER_ROLES];
-	Store__VolumeSnapshot last = STORE__VOLUME_SNAPSHOT__INIT;
-	Volume__File file = VOLUME__FILE__INIT;
-
-	for (size_t dir = 0; dir < JSL_ARBITER_ROLES; dir++) {
-		volume__origin__init(list[dir] = &origins[dir]);
-		origins[dir].time = s->origins[dir].time_ms;
-		origins[dir].version = s->origins[dir].version;
-		JSL_STORE_SET(&origins[dir], is_command, s->origins[dir].is_command);
-	}
-	last.id = s->last_id;
-	last.time = s->last_ms;
-	file.last_snapshot = last.id[0] != '\0' ? &last : NULL;
-	file.origins = list;
-	file.n_origins = JSL_ARBITER_ROLES;
-	file.snapshot_due = s->agenda.due_ms;
-	file.verified = s->agenda.verified_ms;
-	file.digest = s->agenda.digest;
-	file.repository = v->all->repositories.hash;
-	file.unsaved = v->state.unsaved;
-	file.record = v->record;
-	file.dirs = v->state.dirs;
-	file.n_dirs = JSL_ARBITER_ROLES;
-	file.has_undo = v->state.has_undo;
-	JSL_STORE_SET(&file, is_halted, v->state.is_halted);
-	file.history = v->state.history;
-	file.served_number = v->state.served.number;
-	file.served_revision = v->state.served.revision;
-	file.discarded = v->discarded_ms;
-	file.replaced = v->replaced_ms;
-	return volume_file_encode(&file);
 }
 
 static int submit(struct peer_volume *v)
@@ -124,13 +105,14 @@ static int submit(struct peer_volume *v)
 		r = jsl_threads_new(&all->threads, all->owner->daemon->base);
 	if (r < 0)
 		return r;
-	if (!v->is_doomed && (w->bytes = encode(v)) == NULL)
+	if (!v->is_doomed && (w->bytes = volume__encode(v)) == NULL)
 		return -ENOMEM;
 	w->task = (struct jsl_task){.run = run, .end = end};
 	w->generation = v->is_doomed ? w->saved_generation : v->record->generation;
 	w->is_running = true;
 	w->is_dirty = false;
 	w->is_answer = w->is_awaited;
+	w->syncs = w->is_awaited && w->needs_sync;
 	jsl_threads_submit(all->threads, &w->lane, &w->task);
 	return 0;
 }
