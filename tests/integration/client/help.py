@@ -90,6 +90,16 @@ class Mistakes(unittest.TestCase):
         for words in ["frobnicate", "x", "", "größe", "--bogus", "--=", "--s", "a" * 64, "a" * 65]:
             self.assertNotIn("did you mean", client(words, code=2).err)
 
+    def test_released_abbreviations_keep_their_meaning(self) -> None:
+        """The slash marks the shortest form in 0.4 (first row) and in 0.5."""
+        for form in ["head/er", "heal/th-path", "hi/bernate", "ta/il", "wat/ch",
+                     "accep/t-loss", "access-/log", "ba/ckground", "da/ta", "health-po/rt",
+                     "if/-changed", "loopback-/clients", "pl/ain-env", "sec/onds", "time-/zone",
+                     "timeo/ut", "volume-/mb", "volumes/-mb", "wo/rker", "y/es"]:
+            short, name = form.partition("/")[0], form.replace("/", "")
+            self.assertEqual(client(f"status --{name} 1", code=2).err,
+                             client(f"status --{short} 1", code=2).err)
+
     def test_a_flag_takes_no_value(self) -> None:
         for words in ["update f --server=no", "update f --server no"]:
             self.assertIn("update --reset server", client(words, code=2).err)

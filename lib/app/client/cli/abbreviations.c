@@ -9,7 +9,7 @@
 #include "app/client/cli/abbreviations.h"
 #include "base/util.h"
 
-#define NAME_BYTES 16 /* of the longest name below, with its NUL */
+#define NAME_BYTES 17 /* of the longest name below, with its NUL */
 
 /* clang-format off */
 static const char released[][NAME_BYTES] = {
@@ -37,12 +37,17 @@ static const char released[][NAME_BYTES] = {
 	"port", "remove-env", "reset", "service", "shutdown-ms", "since", "sleeping",
 	"starter", "statement", "stream", "stream-idle-ms", "streams", "submit-only",
 	"tail", "try", "watch",
+	/* 0.5 */
+	"accept-loss", "access-log", "background", "data", "health-port", "if-changed",
+	"loopback-clients", "plain-env", "seconds", "time-zone", "timeout", "volume",
+	"volume-mb", "volumes-mb", "worker", "yes",
 };
 /* clang-format on */
 
 #define IN_0_1 9
 #define IN_0_2 38
 #define IN_0_3 81
+#define IN_0_4 117
 
 #define ABBREVIATIONS_MAX (JSL_COUNT(released) * NAME_BYTES)
 
@@ -52,6 +57,7 @@ static bool was_unique(size_t i, size_t len)
 	size_t n = i < IN_0_1	? IN_0_1
 		   : i < IN_0_2 ? IN_0_2
 		   : i < IN_0_3 ? IN_0_3
+		   : i < IN_0_4 ? IN_0_4
 				: JSL_COUNT(released);
 
 	for (size_t other = 0; other < n; other++)
