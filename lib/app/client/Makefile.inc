@@ -81,7 +81,6 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/init/source.c %D%/init/source.h \
 	%D%/init/spring.c \
 	%D%/init/starter.c %D%/init/starter.h \
-	%D%/init/xml.c %D%/init/xml.h \
 	%D%/input/application.c %D%/input/application.h \
 	%D%/input/archive.c %D%/input/archive.h \
 	%D%/input/attachments.c %D%/input/attachments.h \
@@ -100,6 +99,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/input/statement.c %D%/input/statement.h \
 	%D%/input/text.c %D%/input/text.h \
 	%D%/input/walk.c %D%/input/walk.h \
+	%D%/input/xml.c %D%/input/xml.h \
 	%D%/input/zip_reader.c %D%/input/zip_reader.h \
 	%D%/input/zip_sources.c %D%/input/zip_sources.h \
 	%D%/input/zip_writer.c %D%/input/zip_writer.h \
@@ -134,6 +134,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/project/fields.c %D%/project/fields.h \
 	%D%/project/file.c %D%/project/file.h \
 	%D%/project/inventory.c %D%/project/inventory.h \
+	%D%/project/modules.c %D%/project/modules.h \
 	%D%/project/outputs.c %D%/project/outputs.h \
 	%D%/project/paths.c %D%/project/paths.h \
 	%D%/project/resolve.c %D%/project/resolve.h \

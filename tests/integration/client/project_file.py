@@ -174,6 +174,39 @@ class Paths(InFolder):
         self.assertIn("older than ../core/src/main/A.java; run mvn -f .. -pl web -am package",
                       client("deploy", HAS, DEPLOYED).err)
 
+    def test_the_poms_tell_which_modules_a_thin_jar_uses(self) -> None:
+        def pom(folder: str, *modules: str, **scopes: str) -> None:
+            listed = "".join(f"<module>{module}</module>" for module in modules)
+            used = "".join(f"<dependency><artifactId>{name}</artifactId><scope>{scope}</scope>"
+                           "</dependency>" for name, scope in scopes.items())
+            write(f"{folder}/pom.xml",
+                  f"<project><artifactId>{Path(folder).name}</artifactId><modules>{listed}"
+                  f"</modules><dependencies>{used}</dependencies></project>")
+            write(f"{folder}/src/main/resources/m.txt")
+
+        pom(".", "./apps/", "libs/core/pom.xml", "libs/a/b/c/util", "libs/mocks", "libs/other")
+        pom("apps", "web", "..")
+        pom("apps/web", core="", mocks="test")
+        pom("libs/core", util="runtime")
+        for folder in "libs/a/b/c/util", "libs/mocks", "libs/other":
+            pom(folder)
+        jar("apps/web/target/web.jar")
+        for path in Path().rglob("*"):
+            os.utime(path, (1, 1))
+        self.assertNotIn("warning", client("deploy f apps/web/target/web.jar", HAS, DEPLOYED).err)
+        os.utime("apps/web/pom.xml")
+        self.assertIn("warning", client("deploy f apps/web/target/web.jar", HAS, DEPLOYED).err)
+        os.chdir("apps/web")
+        os.utime("pom.xml", (1, 1))
+        project(artifact="target/web.jar")
+        for module, counts in [("libs/core", True), ("libs/a/b/c/util", True), ("apps", True),
+                               ("libs/mocks", False), ("libs/other", False)]:
+            path = f"../../{module}/src/main/resources/m.txt"
+            os.utime(path)
+            messages = client("deploy", HAS, DEPLOYED).err
+            self.assertEqual(counts, f"older than {path}; run mvn -f ../.." in messages, module)
+            os.utime(path, (1, 1))
+
     def test_no_path_or_link_leaves_the_project(self) -> None:
         outside = os.path.abspath("A.java")
         write("t/A.java")

@@ -15,7 +15,7 @@
 #include "app/client/init/maven.h"
 #include "app/client/init/properties.h"
 #include "app/client/init/source.h"
-#include "app/client/init/xml.h"
+#include "app/client/input/xml.h"
 #include "base/cleanup.h"
 
 #define PARENTS_MAX    8

@@ -4,18 +4,15 @@
 #include "config.h"
 
 #include <string.h>
-#include <sys/stat.h>
 
-#include "app/client/base/file.h"
 #include "app/client/base/print.h"
 #include "app/client/project/build_tool.h"
+#include "app/client/project/modules.h"
 #include "app/client/project/outputs.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 
-#define POM_MAX (4u << 20) /* bytes */
-
-static const char *const ancestors[] = {".", "..", "../..", "../../.."};
+static const char *const ancestors[] = {".", "..", "../..", "../../..", "../../../.."};
 
 /* The relative path (given) from the directory @outer down to @inner. */
 static char *path_between(const char *outer, const char *inner)
@@ -32,16 +29,10 @@ static char *path_between(const char *outer, const char *inner)
 
 static bool lists_module(const char *dir, const char *module)
 {
-	jsl_autofree char *pom = client_format("%s/pom.xml", dir);
-	jsl_autofree char *name = path_between(dir, module);
-	jsl_autofree char *element = client_format("<module>%s</module>", name);
-	jsl_autofree char *text = NULL;
-	struct stat st;
-	size_t len;
+	jsl_autofree char *real = realpath(module, NULL);
+	json_auto_t *listed = client_modules_listed(dir);
 
-	return stat(pom, &st) == 0 && S_ISREG(st.st_mode) &&
-	       client_file_read(pom, POM_MAX, &text, &len) == 0 &&
-	       strstr(text, element) != NULL;
+	return real != NULL && json_object_get(listed, real) != NULL;
 }
 
 static const char *maven_root(void)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * Compares the time of an archive with other versions of it, and with the sources and
- * build files of its project. Another module counts only if the archive contains it.
+ * build files of its project. Another module counts only if the archive uses it.
  * Less than a second does not count, because a copy writes the files in any order.
  */
 
@@ -15,7 +15,7 @@
 #include "app/client/base/print.h"
 #include "app/client/input/walk.h"
 #include "app/client/project/build_tool.h"
-#include "app/client/project/inventory.h"
+#include "app/client/project/modules.h"
 #include "app/client/project/outputs.h"
 #include "app/client/project/paths.h"
 #include "app/client/project/stale.h"
@@ -71,32 +71,18 @@ static void compare_module(struct staleness *s, const char *dir)
 	compare_build_files(s, dir);
 }
 
-static bool contains_module(const struct client_inventory *inventory, const char *dir)
-{
-	client_autoglob glob_t jars =
-		client_find_beside(dir, "{target,build/libs}/*.jar");
-
-	for (size_t i = 0; i < jars.gl_pathc; i++)
-		if (client_inventory_has(inventory, jars.gl_pathv[i]))
-			return true;
-	return false;
-}
-
 static void compare_other_modules(struct staleness *s, const char *root)
 {
-	jsl_autofree char *dir = client_format("%s/", root);
-	client_autoglob glob_t found = client_find_beside(dir, "{*,*/*}/src");
-	client_autoinventory struct client_inventory inventory = {0};
+	json_auto_t *modules = client_modules_used(s->top, s->built);
+	const char *module;
+	json_t *unused;
 
-	compare_build_files(s, dir);
-	if (found.gl_pathc > 0)
-		inventory = client_inventory_read(s->built);
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		char *module = found.gl_pathv[i];
+	json_object_foreach(modules, module, unused)
+	{
+		jsl_autofree char *dir =
+			client_format("%s%s/", root, module + strlen(s->top));
 
-		*basename(module) = '\0';
-		if (contains_module(&inventory, module))
-			compare_module(s, module);
+		compare_module(s, dir);
 	}
 }
 
@@ -163,8 +149,8 @@ void client_warn_of_stale_artifact(const struct client_line *line, bool is_from_
 	jsl_autofree char *main_jar = client_format(
 		"%s/%s", artifact, client_string(line->options, "main-jar", ""));
 	const char *built = client_is_directory(artifact) ? main_jar : artifact;
-	bool is_output = is_from_project || fnmatch("target/*", built, 0) == 0 ||
-			 fnmatch("build/*", built, 0) == 0;
+	bool is_output = is_from_project ||
+			 fnmatch("?(*/)@(target|build)/*", built, FNM_EXTMATCH) == 0;
 
 	if (is_output && client_path_is_inside(built) && client_is_archive(built))
 		client_warn_if_stale(built);

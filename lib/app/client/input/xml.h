@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-#ifndef JSL_CLIENT_INIT_XML_H
-#define JSL_CLIENT_INIT_XML_H
+#ifndef JSL_CLIENT_INPUT_XML_H
+#define JSL_CLIENT_INPUT_XML_H
 
 /*
  * Reads XML without its attributes. An element becomes a JSON object that has a list of
@@ -9,7 +9,7 @@
 
 #include <jansson.h>
 
-/** The parent (given) of the root element; NULL after a message that names @file. */
+/** The parent (given) of the root element, or NULL. A message names @file, if any. */
 json_t *client_xml_parse(const char *file, const char *text);
 
 /** The list (borrowed) of the elements at @path below @element, or NULL. */

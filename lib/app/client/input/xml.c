@@ -12,7 +12,7 @@
 
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
-#include "app/client/init/xml.h"
+#include "app/client/input/xml.h"
 #include "base/cleanup.h"
 
 #if XML_MAJOR_VERSION == 2 && XML_MINOR_VERSION < 9
@@ -83,7 +83,7 @@ json_t *client_xml_parse(const char *file, const char *text)
 	XML_SetElementHandler(parser, on_start, on_end);
 	XML_SetCharacterDataHandler(parser, on_text);
 	is_valid = XML_Parse(parser, text, (int)strlen(text), XML_TRUE) == XML_STATUS_OK;
-	if (!is_valid)
+	if (!is_valid && file != NULL)
 		client_complain("%s:%lu: invalid XML: %s", file,
 				(unsigned long)XML_GetCurrentLineNumber64(parser),
 				XML_ErrorString(XML_GetErrorCode(parser)));
