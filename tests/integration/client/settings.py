@@ -138,5 +138,24 @@ class Aliases(unittest.TestCase):
         self.assertIn("older than 0.3", client("alias f prod 3", old, code=125).err)
 
 
+class Password(unittest.TestCase):
+    def send(self, data: bytes) -> tuple[str, str]:
+        run = client("password f", answer({"access": "public"}), stdin=data)
+        return run.requests[0].json()["password"], run.err
+
+    def test_the_encoding_of_the_file_does_not_matter(self) -> None:
+        for encoding in "utf-8", "utf-8-sig", "utf-16", "utf-32":
+            password, messages = self.send("\r\ngrüne Soße\r\n  \r\n".encode(encoding))
+            self.assertEqual(password, "grüne Soße")
+            self.assertNotIn("warning", messages)
+        self.assertIn("no password", client("password f", stdin=b"\xef\xbb\xbf\n", code=2).err)
+
+    def test_invisible_spaces_are_kept_with_a_warning(self) -> None:
+        for typed in "green sauce ", " green sauce", "green\u00a0sauce":
+            password, messages = self.send(f"{typed}\n".encode())
+            self.assertEqual(password, typed)
+            self.assertIn("visitors must type", messages)
+
+
 if __name__ == "__main__":
     unittest.main()

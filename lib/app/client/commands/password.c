@@ -6,6 +6,7 @@
 
 #include "config.h"
 
+#include <ctype.h>
 #include <openssl/evp.h>
 #include <string.h>
 #include <unistd.h>
@@ -18,9 +19,39 @@
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/commands/commands.h"
+#include "app/client/input/text.h"
 #include "base/cleanup.h"
+#include "base/util.h"
 
 #define INPUT_MAX 1000 /* bytes; the gateway has the limits of a password */
+
+/* Editors, shells and web pages add these characters, and nobody sees them. */
+static void warn_of_spaces(const char *password)
+{
+	static const char *const invisible[] = {"\u00a0", "\u200b", "\u202f", "\ufeff"};
+
+	if (password[0] == ' ' || client_ends_with(password, " "))
+		client_complain("warning: the password begins or ends with a space, "
+				"which visitors must type too");
+	for (size_t i = 0; i < JSL_COUNT(invisible); i++)
+		if (strstr(password, invisible[i]) != NULL)
+			client_complain("warning: the password contains a no-break or "
+					"zero-width space, which visitors must type too");
+}
+
+/* Removes the blank lines and line breaks around @text, but not its own spaces. */
+static struct jsl_bytes without_blank_lines(struct jsl_bytes text)
+{
+	const char *start = text.data, *end = start + text.len;
+
+	for (const char *at = end; at > start && isspace((unsigned char)at[-1]); at--)
+		if (at[-1] == '\n' || at[-1] == '\r')
+			end = at - 1;
+	for (const char *at = start; at < end && isspace((unsigned char)*at); at++)
+		if (*at == '\n' || *at == '\r')
+			start = at + 1;
+	return (struct jsl_bytes){start, (size_t)(end - start)};
+}
 
 /* The next three return the request's body (given), or NULL after an error message. */
 
@@ -30,6 +61,8 @@ static json_t *body_with(const char *password, size_t len)
 
 	if (body == NULL)
 		client_complain("the password must be text in UTF-8");
+	else
+		warn_of_spaces(client_string(body, "password", ""));
 	return body;
 }
 
@@ -46,19 +79,21 @@ static json_t *read_from_terminal(const char *name)
 
 static json_t *read_from_input(void)
 {
-	jsl_autofree char *text = NULL;
-	size_t len;
-	int err = client_fd_read(STDIN_FILENO, INPUT_MAX, &text, &len);
+	jsl_autofree char *data = NULL;
+	jsl_autofree char *decoded = NULL;
+	struct jsl_bytes bytes = {0};
+	int err = client_fd_read(STDIN_FILENO, INPUT_MAX, &data, &bytes.len);
 
 	if (err != 0) {
 		client_complain("cannot read a password from standard input: %s",
 				jsl_strerror(err));
 		return NULL;
 	}
-	while (len > 0 && (text[len - 1] == '\n' || text[len - 1] == '\r'))
-		len--;
-	if (len > 0)
-		return body_with(text, len);
+	bytes.data = data;
+	decoded = client_decode(&bytes);
+	bytes = without_blank_lines(bytes);
+	if (bytes.len > 0)
+		return body_with(bytes.data, bytes.len);
 	client_complain("standard input has no password; to remove one, use --delete");
 	return NULL;
 }
