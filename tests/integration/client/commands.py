@@ -790,12 +790,10 @@ class Health(unittest.TestCase):
 class Voters(unittest.TestCase):
     def test_add_prints_the_configuration_beside_its_output(self) -> None:
         done = answer(b"done\n")
-        nodes = answer({"nodes": [{"id": i, "address": f"host:{i}"} for i in (3, 4, 5)]})
-        for run in client("voters add 4 host:4", done), client("voters add 04", done, nodes):
+        for run in client("voters add 4 host:4", done), client("voters add 04", done):
             self.assertEqual(run.out, b"done\n")
-            self.assertIn('\n    peer 4 { address = "host:4" }\n', run.err)
-            self.assertIn("\n    bootstrap = no\n", run.err)
-        self.assertIn("HOST:PORT", client("voters add 4", done, LOST).err)
+            self.assertIn("remove vote = false from the entry of peer 4 ", run.err)
+            self.assertRegex(run.err, "(?s)token-file.*already has bootstrap = no")
         self.assertEqual(client("voters remove 4", done).err, "")
         self.assertNotIn("peer", client("voters add 4", answer(b"no", 409), code=125).err)
 

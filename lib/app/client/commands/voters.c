@@ -7,12 +7,9 @@
 
 #include <string.h>
 
-#include "app/client/api/cluster.h"
 #include "app/client/api/request.h"
-#include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/commands/commands.h"
-#include "base/cleanup.h"
 
 #define LINE_BYTES 300
 
@@ -32,41 +29,17 @@ static bool join(char **words, size_t n_words, char line[LINE_BYTES])
 	return true;
 }
 
-/* The address under which the gateway knows the node @id (given), or a placeholder. */
-static char *address_of(const struct client *c, const char *id)
-{
-	json_auto_t *info = client_cluster_info(c);
-	const json_t *nodes = json_object_get(info, "nodes"), *found = NULL;
-	char text[CLIENT_ID_MAX];
-
-	for (size_t i = 0; i < json_array_size(nodes); i++) {
-		const json_t *node = json_array_get(nodes, i);
-
-		if (strcmp(client_id_text(json_object_get(node, "id"), text), id) == 0)
-			found = node;
-	}
-	return client_format("%s", client_string(found, "address", "HOST:PORT"));
-}
-
 /* On standard error, because scripts read the answer on standard output. */
-static void print_configuration(const struct client *c, char **words, size_t n_words)
+static void print_configuration(const char *id)
 {
-	const char *id = words[1] + strspn(words[1], "0");
-	jsl_autofree char *address =
-		n_words > 2 ? client_format("%s", words[2]) : address_of(c, id);
-	jsl_autofree char *lines =
-		client_format("Give the new voter this entry, without vote = false:\n"
-			      "    peer %s { address = \"%s\" }\n"
-			      "Add this to the section cluster, so that no voter founds "
-			      "a second cluster:\n"
-			      "    bootstrap = no\n",
-			      id, address);
-	struct client_out out;
-
-	client_complain("now change the configuration of every node");
-	client_out_init(&out, stderr, c);
-	client_out_text(&out, lines);
-	(void)client_out_finish(&out);
+	client_complain("now remove vote = false from the entry of peer %s in the "
+			"configuration of every node, and keep the rest of that entry",
+			id);
+	client_complain(
+		"if a node has no such entry, add one like those of the other voters, "
+		"with their token-file; jsl-client status shows the address");
+	client_complain("unless the section cluster already has bootstrap = no, add "
+			"that, so that no voter founds a second cluster");
 }
 
 int client_voters(const struct client *c, char **words, size_t n_words)
@@ -92,6 +65,6 @@ int client_voters(const struct client *c, char **words, size_t n_words)
 	if (client_out_finish(&out) != 0)
 		return CLIENT_EXIT_CLUSTER;
 	if (n_words > 1 && strcmp(words[0], "add") == 0)
-		print_configuration(c, words, n_words);
+		print_configuration(words[1] + strspn(words[1], "0"));
 	return 0;
 }
