@@ -169,7 +169,8 @@ static const struct command {
 	 "update needs a function, as in: update shop --memory-mb 512",
 	 "Change the code, settings or variables of a function, and keep everything else.\n"
 	 "The change takes effect when a new instance is ready. update accepts the options\n"
-	 "below, and all options of deploy except --watch (see deploy --help).",
+	 "below, and all options of deploy except --watch (see deploy --help).\n"
+	 "To restart a function without changing it, run: update NAME --force",
 	 .topic = DEPLOY, .summary = "Change some settings or the code of a function",
 	 .example = "update shop --memory-mb 512"},
 	{"rollback", client_rollback, 1, 2, 0, CLIENT_JSON | CLIENT_FORCE,

@@ -50,6 +50,11 @@ class Help(unittest.TestCase):
             self.assertIn(f"(default: {default})", self.meanings("deploy")[option])
         self.assertNotIn("default", self.meanings("key")["--memory-mb"])
 
+    def test_hosting_and_restarts_are_explained(self) -> None:
+        for subject in "volumes", "background services", "exec", "passwords":
+            self.assertIn(subject, self.meanings("key")["--hosting"])
+        self.assertRegex(self.pages["update"], "restart.*update NAME --force")
+
     def test_default_limits_are_those_of_the_configuration(self) -> None:
         manual = Path(os.environ["JSL_SRC"], "man/jsl.conf.5").read_text()
         for name in ["compile-wall-ms", "wall-ms", "cpu-ms", "memory-mb", "stack-mb", "output-kb",
