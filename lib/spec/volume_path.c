@@ -98,6 +98,29 @@ const char *jsl_volume_path_check(const char *path)
 	return why != NULL ? why : check_place(clean);
 }
 
+const char *jsl_volume_path_check_new(const char *path)
+{
+	const char *why = jsl_volume_path_check(path);
+
+	if (why != NULL)
+		return why;
+	if (strpbrk(path, ":\\") != NULL)
+		return "it contains ':' or '\\', but jsl mounts no directory of your "
+		       "machine and has no mount options; name only the directory that "
+		       "the application uses, such as /data, and fill it with jsl-client "
+		       "volume NAME import";
+	if (strchr(path, ',') != NULL)
+		return "it contains ',', but a function has only one volume; name one "
+		       "directory, such as /data, and keep the others below it";
+	if (strchr(path, '$') != NULL)
+		return "it contains '$', but variables are not expanded; write the path "
+		       "itself, such as /data";
+	if (path[0] == ' ' || path[strlen(path) - 1] == ' ' || strstr(path, " /") != NULL)
+		return "it has a space at its start or at the end of a name; remove the "
+		       "space";
+	return NULL;
+}
+
 const char *jsl_volume_check_path(const char *path)
 {
 	return jsl_volume_path_check(path);

@@ -19,6 +19,12 @@
 const char *jsl_volume_path_check(const char *path);
 
 /**
+ * Likewise for a path that a volume does not have yet. This also refuses the forms of
+ * Docker and of shells, which existing volumes may have. The reason includes a remedy.
+ */
+const char *jsl_volume_path_check_new(const char *path);
+
+/**
  * Write the shortest spelling of @path, which has at most JSL_VOLUME_PATH_MAX bytes. For
  * example, "./data//db/" becomes "data/db".
  */

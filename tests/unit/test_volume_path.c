@@ -75,6 +75,26 @@ START_TEST(says_why_a_path_is_refused)
 }
 END_TEST
 
+START_TEST(refuses_the_forms_of_docker_only_for_a_new_path)
+{
+	static const char *const rows[][2] = {
+		{"./data:/tmp/data", "':'"}, {"/data:ro", "':'"},   {".\\data", "'\\'"},
+		{"data,uploads", "','"},     {"$HOME/data", "'$'"}, {"data ", "space"},
+		{" data", "space"},	     {"data /", "space"},
+	};
+
+	for (size_t i = 0; i < JSL_COUNT(rows); i++) {
+		const char *why = jsl_volume_path_check_new(rows[i][0]);
+
+		ck_assert_pstr_eq(jsl_volume_check_path(rows[i][0]), NULL);
+		ck_assert_msg(why != NULL && strstr(why, rows[i][1]) != NULL, "row %zu",
+			      i);
+	}
+	ck_assert_pstr_eq(jsl_volume_path_check_new("./my data/"), NULL);
+	ck_assert_pstr_eq(jsl_volume_path_check_new(""), "it is empty");
+}
+END_TEST
+
 START_TEST(limits_the_length)
 {
 	char path[JSL_VOLUME_PATH_SIZE + 1] = "";
@@ -87,4 +107,4 @@ START_TEST(limits_the_length)
 END_TEST
 
 SUITE_MAIN("volume_path", accepts_what_users_write, says_why_a_path_is_refused,
-	   limits_the_length)
+	   refuses_the_forms_of_docker_only_for_a_new_path, limits_the_length)

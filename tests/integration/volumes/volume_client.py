@@ -54,6 +54,8 @@ class Client(unittest.TestCase):
     """The tests share one function, and run in the order of their names."""
 
     def test_1_a_project_file_adds_a_volume_and_keeps_it(self) -> None:
+        refusal = api.expect(400, "PUT", "/functions/notes", {"source": HANDLER, "volume": "a:/b"})
+        self.assertRegex(refusal["detail"], "cannot be 'a:/b'.*such as /data")
         self.assertIn(b'volume: "data"', deploy(volume="data", volume_mb=20))
         append("tea")
         messages = deploy()

@@ -446,6 +446,8 @@ static int take(struct client_line *line, const struct row *row)
 		[SECONDS] = "a time such as 30, 0.5, 5m, 2h or 1d",
 	};
 
+	if (strcmp(row->name, "volume") == 0 && line->first_volume == NULL)
+		line->first_volume = optarg;
 	if (row->words != NULL && check_word(row, optarg) != 0)
 		return CLIENT_EXIT_USAGE;
 	if (json_object_set_new(line->options, row->name, value_of(line, row, optarg)) ==

@@ -60,6 +60,7 @@ struct client_line {
 	char **args; /* after "--" */
 	size_t n_args;
 	json_t *options; /* the values of the given options, by their long names */
+	const char *first_volume; /* the value of the first --volume, or NULL */
 	/* For an update with local files: the stored fields that it does not reset. */
 	const json_t *kept;
 };

@@ -5,10 +5,12 @@
 
 #include <string.h>
 
+#include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/cli/settings.h"
 #include "base/cleanup.h"
 #include "base/util.h"
+#include "spec/volume_path.h"
 #include "text/nearest.h"
 
 static const struct setting {
@@ -42,6 +44,36 @@ bool client_has_shared_settings(const json_t *request)
 bool client_has_version_settings(const json_t *request)
 {
 	return has_settings(request, false);
+}
+
+int client_settings_check_volume(const struct client_line *line, const char *current)
+{
+	const char *path = client_string(line->options, "volume", NULL);
+	const char *why = jsl_volume_path_check_new(path);
+	bool is_repeated =
+		line->first_volume != NULL && strcmp(line->first_volume, path) != 0;
+	char clean[JSL_VOLUME_PATH_SIZE];
+
+	if (jsl_volume_path_check(path) != NULL)
+		return 0; /* there is none, or the gateway refuses it */
+	jsl_volume_path_clean(path, clean);
+	if (is_repeated)
+		client_complain("--volume is given for both '%s' and '%s', but a "
+				"function has only one volume; name one directory, and "
+				"keep the others below it",
+				line->first_volume, path);
+	if (current != NULL && strcmp(current, clean) == 0)
+		return 0;
+	if (why != NULL)
+		client_complain("--volume cannot be '%s': %s", path, why);
+	if (why != NULL || is_repeated)
+		return CLIENT_EXIT_USAGE;
+	if (current != NULL)
+		client_complain("warning: this changes the path of the volume from %s to "
+				"%s; the application finds its files only at the new "
+				"path, and nothing that it writes to %s is kept",
+				current, clean, current);
+	return 0;
 }
 
 /* ---- update --reset ---- */

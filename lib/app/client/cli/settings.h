@@ -26,4 +26,10 @@ void client_settings_list(void);
 /** Print each setting of @stored that a PUT of @request resets. Returns their number. */
 size_t client_settings_print_resets(const json_t *stored, const json_t *request);
 
+/**
+ * Check --volume for a function whose volume has the path @current, which is NULL if it
+ * has none. Warns of a changed path. Returns 0, or CLIENT_EXIT_USAGE after a message.
+ */
+int client_settings_check_volume(const struct client_line *line, const char *current);
+
 #endif

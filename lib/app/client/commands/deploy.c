@@ -110,6 +110,22 @@ static int check_dependencies(const struct client_body *body, const json_t *stor
 	return CLIENT_EXIT_USAGE;
 }
 
+static int check_volume(const struct client *c, const struct client_line *line)
+{
+	jsl_autofree char *path = client_path("/volumes/", line->words[1], "");
+	client_autoreply struct client_reply reply = {0};
+	struct client_retry retry = {0};
+	json_auto_t *volume = NULL;
+
+	if (client_option(line, "volume") == NULL)
+		return 0;
+	client_send(c, (struct client_request){.path = path}, NULL, &retry, &reply);
+	if (reply.status != 200 && reply.status != 404)
+		return client_problem(c, &reply, line->words[1]);
+	volume = client_reply_json(&reply);
+	return client_settings_check_volume(line, client_string(volume, "path", NULL));
+}
+
 /* ---- sending ---- */
 
 /* What probably keeps a silent server from becoming ready, or NULL. */
@@ -312,7 +328,9 @@ int client_update(const struct client *c, const struct client_line *line)
 
 	if (path == NULL || check_name(line) != 0)
 		return CLIENT_EXIT_USAGE;
-	r = read_update(c, *line, path, &body);
+	r = check_volume(c, line);
+	if (r == 0)
+		r = read_update(c, *line, path, &body);
 	if (r != 0)
 		return r;
 	fields = all_fields(&body, line);
@@ -411,12 +429,14 @@ static int deploy(const struct client *c, const struct client_resolved *resolved
 	client_autobody struct client_body body = {0};
 	jsl_autofree char *path = client_path("/functions/", name, "");
 	json_auto_t *fields = NULL;
+	int r;
 
 	if (path == NULL || check_name(line) != 0)
 		return CLIENT_EXIT_USAGE;
-	if (read_function(&body, line) != 0) {
+	r = read_function(&body, line) != 0 ? CLIENT_EXIT_USAGE : check_volume(c, line);
+	if (r != 0) {
 		client_resolved_explain(resolved, client_last_complaint());
-		return CLIENT_EXIT_USAGE;
+		return r;
 	}
 	fields = all_fields(&body, line);
 	/* The tests of a task make a complete version, even without a solution. */

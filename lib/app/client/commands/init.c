@@ -13,6 +13,7 @@
 #include "app/client/base/file.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
+#include "app/client/cli/settings.h"
 #include "app/client/commands/commands.h"
 #include "app/client/init/detect.h"
 #include "app/client/init/source.h"
@@ -47,7 +48,7 @@ static int check_options(const struct client_line *line)
 				option);
 		return CLIENT_EXIT_USAGE;
 	}
-	return 0;
+	return client_settings_check_volume(line, NULL);
 }
 
 static int check_name(const char *name)

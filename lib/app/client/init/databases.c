@@ -59,7 +59,7 @@ static bool get_directory(const char *file, char ret_dir[JSL_VOLUME_PATH_SIZE])
 	jsl_autofree char *dir =
 		client_format("%.*s", slash != NULL ? (int)(slash - file) : 0, file);
 
-	if (strpbrk(dir, "$\\") != NULL || jsl_volume_path_check(dir) != NULL)
+	if (jsl_volume_path_check_new(dir) != NULL)
 		return false;
 	jsl_volume_path_clean(dir, ret_dir);
 	return true;

@@ -146,6 +146,18 @@ static bool check_resets(struct jsl_store *s, struct jsl_store_waiter *w)
 	return !w->replied;
 }
 
+/* A volume keeps a path that it already has, even if a new one could not get it. */
+static bool check_path(struct jsl_store *s, struct jsl_store_waiter *w,
+		       const Store__Volume *now, const char *path)
+{
+	const char *why = jsl_volume_path_check_new(path);
+
+	if (why != NULL && (now == NULL || strcmp(now->path, path) != 0))
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "volume (--volume) cannot be '%.100s': %s", path, why);
+	return !w->replied;
+}
+
 /* may_store() has found the function of a command without a request. */
 static bool check_deployment(struct jsl_store *s, struct jsl_store_waiter *w,
 			     const struct jsl_store_proposal *p)
@@ -160,7 +172,7 @@ static bool check_deployment(struct jsl_store *s, struct jsl_store_waiter *w,
 					       .request = (Store__Request *)code};
 	struct jsl_settings merged;
 
-	if (!check_owner(s, w, p))
+	if (!check_owner(s, w, p) || !check_path(s, w, now, c->volume->path))
 		return false;
 	if (!jsl_endpoint_has_instances(&next)) {
 		jsl_store__refuse(s, w, CONFLICT, "%s", conflicts[JSL_VOLUME_IS_PROGRAM]);
