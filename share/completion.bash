@@ -83,7 +83,7 @@ _jsl_client() {
 		)
 		;;
 	attack,*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
-	volume,1,*) _jsl_words snapshot snapshots restore move export import resize adopt delete ;;
+	volume,1,*) _jsl_words snapshot snapshots restore forget move export import resize adopt delete ;;
 	backup,0,* | volume,2,*) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
 	voters,0,*) _jsl_words add remove ;;
 	help,0,* | ,*) _jsl_words "$commands" ;;

@@ -2,10 +2,10 @@
 noinst_LTLIBRARIES += %D%/libjsl-client.la
 
 %C%_libjsl_client_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS) \
-	$(EXPAT_CFLAGS) $(YAML_CFLAGS) $(ZIP_CFLAGS)
+	$(EXPAT_CFLAGS) $(YAML_CFLAGS) $(ZIP_CFLAGS) $(ZLIB_CFLAGS) $(ARCHIVE_CFLAGS)
 %C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la lib/app/sheet/libjsl-sheet.la \
 	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS) \
-	$(EXPAT_LIBS) $(YAML_LIBS) $(ZIP_LIBS)
+	$(EXPAT_LIBS) $(YAML_LIBS) $(ZIP_LIBS) $(ZLIB_LIBS) $(ARCHIVE_LIBS)
 %C%_libjsl_client_la_SOURCES = \
 	%D%/command.c %D%/command.h \
 	%D%/api/cluster.c %D%/api/cluster.h \
@@ -52,6 +52,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/status.c \
 	%D%/commands/submit.c \
 	%D%/commands/undeploy.c \
+	%D%/commands/undo.c %D%/commands/undo.h \
 	%D%/commands/volume_archive.c %D%/commands/volume_archive.h \
 	%D%/commands/volumes.c \
 	%D%/commands/voters.c \
@@ -112,6 +113,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/mcp/run.c \
 	%D%/mcp/server.c %D%/mcp/server.h \
 	%D%/mcp/tool.c \
+	%D%/output/archive_check.c %D%/output/archive_check.h \
 	%D%/output/changes.c %D%/output/changes.h \
 	%D%/output/deployment.c %D%/output/deployment.h \
 	%D%/output/description.c %D%/output/description.h \

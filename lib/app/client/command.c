@@ -240,7 +240,9 @@ static const struct command {
 	 "  snapshot     Take a snapshot, and print its ID.\n"
 	 "  snapshots    List the snapshots, the newest first.\n"
 	 "  restore ID   Replace all data with a snapshot; the ID latest is the newest\n"
-	 "               one. This stops the running instance.\n"
+	 "               one. This stops the running instance. With --accept-loss, the\n"
+	 "               ID empty starts a lost volume again without data.\n"
+	 "  forget ID    Delete a snapshot. An API key can delete only manual ones.\n"
 	 "  move WORKER  Move the volume to another worker. Calls wait meanwhile.\n"
 	 "  export FILE  Save the data as a tar archive. A FILE that ends with .tar.gz,\n"
 	 "               .tgz or .tar.zst is compressed, and - is standard output.\n"
@@ -249,8 +251,10 @@ static const struct command {
 	 "  resize MB    Change the size limit.\n"
 	 "  adopt        Register an unclaimed volume after a restore of the cluster. It\n"
 	 "               goes to the administrators, or with --owner KEY to an API key.\n"
+	 "               With --accept-loss, an old copy becomes the current one.\n"
 	 "  delete       Delete the volume and its data, after undeploy.\n"
-	 "restore, import and delete ask first. In a script, they need --yes.",
+	 "restore, import and delete ask first. In a script, they need --yes.\n"
+	 "restore and import print the command that undoes them.",
 	 .topic = DEPLOY, .summary = "Describe, back up, restore, move or delete a volume",
 	 .example = "volume shop restore latest\n"
 		    "volume shop export shop.tar.gz\n"
@@ -270,7 +274,7 @@ static const struct command {
 	 " NAME[@VERSION] FILE [ID]", "heap-dump takes a function and a file: heap-dump shop shop.hprof",
 	 "Save the heap of the fullest instance, or of the instance ID, as an HPROF file.\n"
 	 "The instance pauses meanwhile. The file contains the function's secrets.\n"
-	 "With - for FILE, write to standard output.",
+	 "A FILE that ends with .gz is compressed, and - is standard output.",
 	 .topic = INSPECT, .summary = "Save a heap dump of a function",
 	 .example = "heap-dump shop shop.hprof"},
 	{"profile", client_profile, 2, 3, 0, CLIENT_PROFILE,

@@ -4,6 +4,7 @@
 """The requests, output and exit codes of jsl-client's commands for jobs, functions and keys."""
 
 import base64
+import gzip
 import hashlib
 import json
 import os
@@ -560,7 +561,8 @@ class FunctionsAndKeys(InFolder):
     def test_undeploy(self) -> None:
         run = client("undeploy f", problem(400, "bad_request", "no task"), answer(b"", 204),
                      terminal=True)
-        self.assertEqual((run.requests[1].line, run.out), ("DELETE /functions/f", b""))
+        self.assertEqual(run.requests[1].line, "DELETE /functions/f")
+        self.assertRegex(run.out, b"^[^?]*deleted f with its code, [^?]* and logs\r\n$")
         client("undeploy f", *[problem(404, "not_found", "no such function")] * 2, code=125)
         self.assertIn("all versions", client("undeploy f@2", code=2).err)
 
@@ -730,6 +732,14 @@ class Instances(unittest.TestCase):
         self.assertEqual(run.requests[0].line, "POST /functions/f/profile?seconds=30&instance=1-2")
         self.assertEqual(run.out, b"whole")
         self.assertIn("from 1 to 300", client("profile f - --seconds 301", code=2).err)
+
+    def test_a_capture_is_compressed_as_its_name_says(self) -> None:
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        heap = os.urandom(300000)
+        client(f"heap-dump f {folder}/a.gz", answer(heap))
+        client(f"heap-dump f {folder}/a.gz", answer(heap * 2)[:-1], code=125)
+        self.assertEqual(heap, gzip.decompress((folder / "a.gz").read_bytes()))
+        self.assertIn("not be compressed", client(f"profile f {folder}/a.xz", answer(heap)).err)
 
     def test_threads_fails_only_without_any_dump(self) -> None:
         good, bad = {"instance": "1-2", "text": "a\x1b\n"}, {"instance": "1-3", "error": "why"}

@@ -119,12 +119,16 @@ def execute(argv: list[str], stdin: bytes, terminal: bool) -> subprocess.Complet
 
 
 def client(words: str, *answers: bytes, code: int = 0, stdin: bytes = b"",
-           terminal: bool = False, stored: bytes = NO_FUNCTION) -> Run:
-    """Checks the exit code, and that the client sends one request for each answer."""
+           terminal: bool = False, stored: bytes = NO_FUNCTION,
+           volume: bytes | None = NO_FUNCTION) -> Run:
+    """Checks the exit code, and that the client sends one request for each answer.
+
+    Commands other than volume get the response `volume` to their queries about volumes.
+    """
     requests: list[Request] = []
     with socket.create_server(("127.0.0.1", 0)) as listener:
         args = (listener, answers, requests, stored if words.startswith("deploy") else None,
-                None if words.startswith("volume") else NO_FUNCTION)
+                None if words.startswith("volume") else volume)
         thread = threading.Thread(target=serve, args=args, daemon=True)
         thread.start()
         url = f"http://127.0.0.1:{listener.getsockname()[1]}"

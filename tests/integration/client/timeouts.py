@@ -57,6 +57,20 @@ class Timeouts(Waiting):
         skip(61)
         self.expect_exit(125, "timed out")
 
+    def test_the_wait_for_an_undo_ends(self) -> None:
+        pending = {"undo": {"time": "2026-01-01T00:00:00Z", "cause": "import", "snapshot": None}}
+        volume = {"name": "f", "id": "1"}
+        for later, text in ({}, "to find the earlier data"), (pending, "only on the worker's disk"):
+            listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+            self.child = self.enterContext(launched("volume f restore a --yes", listener))
+            for body in volume, {"snapshots": [{"id": "a"}]}, {"bytes": 0}, volume | later:
+                with accept_request(listener, volume=None)[0] as gateway:
+                    gateway.sendall(answer(body))
+            with accept_request(listener, volume=None)[0] as gateway:
+                skip(10 if later else 3)
+                gateway.sendall(answer(volume | later))
+            self.expect_exit(0, text)
+
     def test_user_code_may_run_as_long_as_the_cluster_allows(self) -> None:
         for words in "call f", "run A.java --json":
             with self.subTest(words):

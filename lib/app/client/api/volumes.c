@@ -3,11 +3,15 @@
 
 #include "config.h"
 
+#include <unistd.h>
+
 #include "app/client/api/request.h"
 #include "app/client/api/volumes.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "base/cleanup.h"
+
+#define POLL_US 100000
 
 static json_t *get(const struct client *c, const char *path, const char *subject,
 		   const char *field)
@@ -40,6 +44,24 @@ json_t *client_volume_try_get(const struct client *c, const char *name)
 	json_auto_t *volume = path != NULL ? client_try_get(c, path) : NULL;
 
 	return json_object_get(volume, "id") != NULL ? json_incref(volume) : NULL;
+}
+
+void client_volume_await(const struct client *c, const json_t *before,
+			 bool (*waits)(const json_t *now, const json_t *before),
+			 time_t limit_s, json_t **now)
+{
+	time_t end_s = client_now_s() + limit_s;
+
+	while (*now != NULL && waits(*now, before) && client_now_s() < end_s) {
+		json_t *next;
+
+		(void)usleep(POLL_US);
+		next = client_volume_try_get(c, client_string(before, "id", ""));
+		if (next == NULL)
+			return;
+		json_decref(*now);
+		*now = next;
+	}
 }
 
 json_t *client_snapshots_get(const struct client *c, const json_t *volume,

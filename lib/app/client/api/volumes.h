@@ -19,6 +19,13 @@ json_t *client_volume_get(const struct client *c, const char *name);
 /** Likewise, but as optional information; see client_try_get(). */
 json_t *client_volume_try_get(const struct client *c, const char *name);
 
+#define CLIENT_REPORT_S 3 /* in which a worker reports a change of a volume */
+
+/** Fetch the volume *@now again while @waits, for about @limit_s or until that fails. */
+void client_volume_await(const struct client *c, const json_t *before,
+			 bool (*waits)(const json_t *now, const json_t *before),
+			 time_t limit_s, json_t **now);
+
 /** The path of the described @volume, and then @rest (given). */
 char *client_volume_path(const json_t *volume, const char *rest);
 

@@ -89,20 +89,42 @@ bool client_consent_to_project(const struct client *c,
 	return true;
 }
 
+static bool is_unclaimed(const json_t *volume)
+{
+	return strcmp(client_string(volume, "state", ""), "unclaimed") == 0;
+}
+
+/* What the command would discard (given). */
+static char *loss_of(const json_t *volume)
+{
+	const char *name = client_string(volume, "name", "");
+
+	if (json_is_true(json_object_get(volume, "old_copy")))
+		return client_format(
+			"an old copy of the volume %s, but not its current data", name);
+	return client_format("all data of the %svolume %s",
+			     is_unclaimed(volume) ? "unclaimed copy of the " : "", name);
+}
+
 int client_consent_to_loss(const struct client_line *line, const json_t *volume,
 			   const char *effect)
 {
 	const char *name = client_string(volume, "name", "");
 	jsl_autofree char *summary = client_volume_summary(volume);
+	jsl_autofree char *loss = loss_of(volume);
 
 	if (client_option(line, "yes") != NULL)
 		return 0;
+	if (is_unclaimed(volume))
+		client_complain(
+			"this unclaimed copy may have changes that exist nowhere else; "
+			"to save it first, run: jsl-client volume %s export FILE",
+			client_string(volume, "id", ""));
 	if (!client_is_interactive()) {
-		client_complain("%s all data of the volume %s; add --yes to confirm that",
-				effect, name);
+		client_complain("%s %s; add --yes to confirm that", effect, loss);
 		return CLIENT_EXIT_USAGE;
 	}
-	client_complain("%s all data of the volume %s (%s)", effect, name, summary);
+	client_complain("%s %s (%s)", effect, loss, summary);
 	if (client_confirm("Continue?"))
 		return 0;
 	client_complain("%s is unchanged", name);

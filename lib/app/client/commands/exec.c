@@ -12,10 +12,12 @@
 
 #include "app/client/api/events.h"
 #include "app/client/api/request.h"
+#include "app/client/api/volumes.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/cli/options.h"
 #include "app/client/commands/commands.h"
+#include "app/client/commands/undo.h"
 #include "app/client/input/body.h"
 #include "app/client/output/result.h"
 #include "base/cleanup.h"
@@ -90,7 +92,9 @@ static int conclude(const struct client *c, const struct exec *e,
 int client_exec(const struct client *c, const struct client_line *line)
 {
 	jsl_autofree char *path = client_path("/functions/", line->words[1], "/exec");
-	json_auto_t *body = client_option_fields(line);
+	jsl_autofree char *name =
+		client_format("%.*s", (int)strcspn(line->words[1], "@"), line->words[1]);
+	json_auto_t *body = client_option_fields(line), *volume = NULL;
 	client_autoreply struct client_reply reply = {0};
 	struct exec e = {.events = {.on_event = on_event,
 				    .arg = &e,
@@ -107,6 +111,7 @@ int client_exec(const struct client *c, const struct client_line *line)
 	if (path == NULL ||
 	    client_body_add_args(&(struct client_body){.json = body}, line) != 0)
 		return CLIENT_EXIT_USAGE;
+	volume = client_volume_try_get(c, name);
 	client_out_init(&e.out, stdout, c);
 	client_out_init(&e.err, stderr, c);
 	client_send(c, req, body, NULL, &reply);
@@ -114,6 +119,8 @@ int client_exec(const struct client *c, const struct client_line *line)
 	(void)client_out_finish(&e.out);
 	(void)client_out_finish(&e.err);
 	code = conclude(c, &e, &reply, line->words[1]);
+	if (e.result != NULL && json_is_true(json_object_get(volume, "deployed")))
+		(void)client_print_undo(c, volume);
 	json_decref(e.result);
 	return code;
 }

@@ -172,10 +172,16 @@ static int capture(const struct client *c, const struct client_line *line,
 		.verb = "downloading", .subject = name, .noun = noun, .method = "POST"};
 	json_auto_t *id = line->n_words > 3 ? json_string_nocheck(line->words[3]) : NULL;
 	jsl_autofree char *path = client_path("/functions/", name, route);
+	const char *compression = client_compression_of(file);
 	int code;
 
 	if (path == NULL || client_transfer_open(&d, "the file") != 0)
 		return CLIENT_EXIT_USAGE;
+	t.compresses = compression != NULL && strcmp(compression, "gzip") == 0;
+	if (!t.compresses && (compression == NULL || strcmp(compression, "none") != 0))
+		client_complain("warning: %s will not be compressed; for gzip, end the "
+				"name with .gz",
+				file);
 	client_add_parameter(&path, "instance", id);
 	if (isatty(STDERR_FILENO) == 1)
 		client_complain("%s: %s", name, activity);

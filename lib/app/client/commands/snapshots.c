@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Takes, lists and restores snapshots, and moves a volume. A snapshot and a restore end
- * with their request. A move belongs to the cluster, and the client only watches it.
+ * Takes, lists, restores and forgets snapshots, and moves a volume. A snapshot and a
+ * restore end with their request. A move belongs to the cluster, and the client only
+ * watches it.
  */
 
 #include "config.h"
@@ -16,6 +17,7 @@
 #include "app/client/base/print.h"
 #include "app/client/commands/consent.h"
 #include "app/client/commands/snapshots.h"
+#include "app/client/commands/undo.h"
 #include "app/client/output/snapshot.h"
 #include "app/client/output/volume.h"
 #include "base/cleanup.h"
@@ -126,6 +128,24 @@ int client_snapshot(const struct client *c, const struct client_line *line)
 	return client_flush();
 }
 
+int client_snapshot_forget(const struct client *c, const struct client_line *line)
+{
+	jsl_autofree char *rest = client_path("/snapshots/", line->words[3], "");
+	json_auto_t *volume = rest != NULL ? client_volume_get(c, line->words[1]) : NULL;
+	jsl_autofree char *path = NULL;
+	struct client_request req = {.method = "DELETE",
+				     .timeout_s = CLIENT_RUN_TIMEOUT_S};
+	client_autoreply struct client_reply reply = {0};
+
+	if (volume == NULL)
+		return rest == NULL ? CLIENT_EXIT_USAGE : CLIENT_EXIT_CLUSTER;
+	req.path = path = client_volume_path(volume, rest);
+	client_send(c, req, NULL, NULL, &reply);
+	if (reply.status != 204)
+		return client_problem_since(c, &reply, line->words[1], "0.6");
+	return 0;
+}
+
 /* ---- moves ---- */
 
 /* Waits until the move of @volume (borrowed) has ended, and prints the outcome. */
@@ -174,54 +194,104 @@ int client_volume_move(const struct client *c, const struct client_line *line)
 
 /* ---- restores ---- */
 
-/* A worker that was cut off may have taken later snapshots of an abandoned directory. */
-static json_t *find_latest(const json_t *snapshots)
+/*
+ * Newer snapshots of another generation have the newest data after a restore of the
+ * store, but abandoned data if their worker was cut off. Only the user knows which it is.
+ */
+static json_t *refuse_latest(const struct client_line *line, const json_t *newest,
+			     const json_t *current)
 {
-	for (size_t i = 0; i < json_array_size(snapshots); i++)
-		if (json_is_true(json_object_get(json_array_get(snapshots, i),
-						 "current_generation")))
-			return json_array_get(snapshots, i);
-	return json_array_get(snapshots, 0);
+	const char *name = line->words[1];
+	const char *worker = client_string(line->options, "worker", "");
+	jsl_autofree char *options = client_format(
+		"%s%s%s",
+		client_option(line, "accept-loss") != NULL ? " --accept-loss" : "",
+		*worker != '\0' ? " --worker " : "", worker);
+	jsl_autofree char *first = client_snapshot_summary(newest);
+	jsl_autofree char *second = client_snapshot_summary(current);
+
+	client_complain("%s: latest is ambiguous, because the newest snapshot is not of "
+			"the volume's current generation",
+			name);
+	client_complain(
+		"the newest snapshot is %s. It is the right one if the cluster was "
+		"restored from an older backup: jsl-client volume %s restore %s%s",
+		first, name, client_string(newest, "id", ""), options);
+	client_complain("the newest snapshot of the current generation is %s. It is the "
+			"right one if a lost worker has kept running: jsl-client volume "
+			"%s restore %s%s",
+			second, name, client_string(current, "id", ""), options);
+	return NULL;
 }
 
-/* Returns an entry of @list (borrowed), or NULL after a message. @id may be longer. */
-static json_t *find_snapshot(const json_t *list, const char *name, const char *id)
+/* Times are in whole seconds, so the snapshots before and after a move can tie. */
+static json_t *find_latest(const json_t *snapshots, const struct client_line *line)
 {
+	json_t *newest = json_array_get(snapshots, 0), *s;
+	size_t i;
+
+	json_array_foreach(snapshots, i, s)
+	{
+		if (!json_is_true(json_object_get(s, "current_generation")))
+			continue;
+		if (strcmp(client_string(s, "time", ""),
+			   client_string(newest, "time", "")) != 0)
+			return refuse_latest(line, newest, s);
+		return s;
+	}
+	return newest;
+}
+
+/* Returns an entry of @list (borrowed), or NULL after a message. The ID may be longer. */
+static json_t *find_snapshot(const json_t *list, const struct client_line *line)
+{
+	const char *name = line->words[1], *id = line->words[3];
 	const json_t *snapshots = json_object_get(list, "snapshots");
-	json_t *found = strcmp(id, "latest") == 0 ? find_latest(snapshots) : NULL;
 	char worker[CLIENT_ID_MAX];
 
-	for (size_t i = 0; found == NULL && i < json_array_size(snapshots); i++) {
-		const char *listed =
-			client_string(json_array_get(snapshots, i), "id", "?");
-
-		if (strncasecmp(id, listed, strlen(listed)) == 0)
-			found = json_array_get(snapshots, i);
-	}
-	if (json_array_size(snapshots) == 0)
+	if (json_array_size(snapshots) == 0) {
 		client_complain(
 			"%s: the repository of worker %s has no snapshot of this volume; "
 			"if another worker has them, name it with --worker",
 			name, client_id_text(json_object_get(list, "worker"), worker));
-	else if (found == NULL)
-		client_complain("%s: there is no snapshot %s; see: jsl-client volume %s "
-				"snapshots",
-				name, id, name);
-	return found;
+		client_complain("if the volume is lost, you can start it without data, "
+				"and then import an archive: jsl-client volume %s "
+				"restore empty --accept-loss",
+				name);
+		return NULL;
+	}
+	if (strcmp(id, "latest") == 0)
+		return find_latest(snapshots, line);
+	for (size_t i = 0; i < json_array_size(snapshots); i++) {
+		const char *listed =
+			client_string(json_array_get(snapshots, i), "id", "?");
+
+		if (strncasecmp(id, listed, strlen(listed)) == 0)
+			return json_array_get(snapshots, i);
+	}
+	client_complain(
+		"%s: there is no snapshot %s; see: jsl-client volume %s snapshots", name,
+		id, name);
+	return NULL;
 }
 
+/* @snapshot is NULL for a restore without data. */
 static int consent(const struct client_line *line, const json_t *volume,
 		   const json_t *snapshot)
 {
 	jsl_autofree char *summary = client_snapshot_summary(snapshot);
 	char worker[CLIENT_ID_MAX];
 
-	client_complain("%s: the snapshot is %s", line->words[1], summary);
+	if (snapshot != NULL)
+		client_complain("%s: the snapshot is %s", line->words[1], summary);
+	else
+		client_complain("%s: the volume will be empty", line->words[1]);
 	if (client_option(line, "accept-loss") != NULL)
 		client_complain(
-			"all later changes are lost. Turn off the old machine of worker "
+			"%s lost. Turn off the old machine of worker "
 			"%s first, because a gateway that is cut off with it would "
 			"keep serving the old data",
+			snapshot != NULL ? "all later changes are" : "all its data is",
 			client_id_text(json_object_get(volume, "worker"), worker));
 	return client_consent_to_loss(line, volume, "a restore replaces");
 }
@@ -231,27 +301,18 @@ static int restore(const struct client *c, const struct client_line *line,
 {
 	bool is_lost = json_object_get(body, "accept_loss") != NULL;
 	json_auto_t *result = post(c, volume, "/restore", body, is_lost ? "id" : "bytes");
-	jsl_autofree char *amount = client_volume_amount(
-		json_object_get(result, "bytes"), json_object_get(result, "files"));
 
 	if (result == NULL)
 		return CLIENT_EXIT_CLUSTER;
 	if (is_lost)
 		return await_move(c, line->words[1], result);
-	if (c->json) {
-		client_print_json(c, result);
-		return client_flush();
-	}
-	client_complain(
-		"restored %s into %s; the earlier data becomes a snapshot of the kind "
-		"replaced",
-		amount, line->words[1]);
-	return 0;
+	return client_print_replacement(c, volume, result, "restored");
 }
 
 int client_volume_restore(const struct client *c, const struct client_line *line)
 {
-	json_t *accepts_loss = client_option(line, "accept-loss"), *snapshot;
+	json_t *accepts_loss = client_option(line, "accept-loss"), *snapshot = NULL;
+	bool is_empty = strcmp(line->words[3], "empty") == 0;
 	json_auto_t *worker = NULL, *volume = NULL, *list = NULL, *body = NULL;
 	int code;
 
@@ -261,16 +322,21 @@ int client_volume_restore(const struct client *c, const struct client_line *line
 		return client_usage(
 			"--worker needs --accept-loss; to take a volume to another "
 			"worker, use the action move");
+	if (is_empty && accepts_loss == NULL)
+		return client_usage("restore empty is only for a lost volume, and needs "
+				    "--accept-loss");
 	volume = client_volume_get(c, line->words[1]);
-	list = volume != NULL ? client_snapshots_get(c, volume, worker) : NULL;
-	snapshot =
-		list != NULL ? find_snapshot(list, line->words[1], line->words[3]) : NULL;
-	if (snapshot == NULL)
+	if (volume != NULL && !is_empty)
+		list = client_snapshots_get(c, volume, worker);
+	if (list != NULL)
+		snapshot = find_snapshot(list, line);
+	if (volume == NULL || (snapshot == NULL && !is_empty))
 		return CLIENT_EXIT_CLUSTER;
 	code = consent(line, volume, snapshot);
 	if (code != 0)
 		return code;
-	body = json_pack("{s:O,s:O*,s:O*}", "snapshot", json_object_get(snapshot, "id"),
-			 "accept_loss", accepts_loss, "worker", worker);
+	body = json_pack("{s:s,s:O*,s:O*}", "snapshot",
+			 client_string(snapshot, "id", line->words[3]), "accept_loss",
+			 accepts_loss, "worker", worker);
 	return restore(c, line, volume, body);
 }

@@ -10,6 +10,7 @@
 int client_snapshot(const struct client *c, const struct client_line *line);
 int client_snapshots(const struct client *c, const struct client_line *line);
 int client_volume_restore(const struct client *c, const struct client_line *line);
+int client_snapshot_forget(const struct client *c, const struct client_line *line);
 int client_volume_move(const struct client *c, const struct client_line *line);
 
 #endif

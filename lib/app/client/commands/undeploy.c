@@ -10,6 +10,7 @@
 
 #include "app/client/api/request.h"
 #include "app/client/api/volumes.h"
+#include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/cli/options.h"
 #include "app/client/commands/commands.h"
@@ -43,12 +44,20 @@ static bool confirm_loss(const char *name, const char *loss)
 	return false;
 }
 
-static void print_kept_volume(const struct client *c, const char *name)
+static void print_outcome(const struct client *c, const char *name, const char *loss)
 {
-	json_auto_t *volume = client_volume_try_get(c, name);
+	json_auto_t *volume = loss == NULL ? client_volume_try_get(c, name) : NULL;
+	const char *state = client_string(volume, "state", "deleting");
 
-	if (volume != NULL)
-		client_volume_print_kept(name);
+	if (loss != NULL)
+		client_complain("deleted %s", loss);
+	client_complain("deleted %s with its code, settings, variables and logs", name);
+	if (strcmp(state, "deleting") == 0 || strcmp(state, "unclaimed") == 0)
+		return;
+	client_volume_print_kept(name);
+	client_complain("%s", json_is_true(json_object_get(volume, "has_password"))
+				      ? "the function's password stays with the volume"
+				      : "if the function had a password, it is deleted");
 }
 
 static int undeploy(const struct client *c, const char *name, bool asks)
@@ -69,10 +78,8 @@ static int undeploy(const struct client *c, const char *name, bool asks)
 	if (asks && loss != NULL && !confirm_loss(name, loss))
 		return EXIT_FAILURE;
 	r = client_delete(c, "/functions/", name);
-	if (r == 0 && loss != NULL)
-		client_complain("deleted %s with %s", name, loss);
-	else if (r == 0)
-		print_kept_volume(c, name);
+	if (r == 0)
+		print_outcome(c, name, loss);
 	return r;
 }
 

@@ -20,30 +20,12 @@
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/commands/consent.h"
+#include "app/client/commands/undo.h"
 #include "app/client/commands/volume_archive.h"
 #include "app/client/output/transfer.h"
-#include "app/client/output/volume.h"
 #include "base/cleanup.h"
-#include "base/util.h"
 
 /* ---- export ---- */
-
-/* NULL if the name @file promises a format that an export cannot have. */
-static const char *compression_of(const char *file)
-{
-	static const struct {
-		const char *suffix, *compression;
-	} formats[] = {
-		{".gz", "gzip"}, {".tgz", "gzip"}, {".zst", "zstd"}, {".tzst", "zstd"},
-		{".7z", NULL},	 {".bz2", NULL},   {".lz4", NULL},   {".tbz2", NULL},
-		{".txz", NULL},	 {".xz", NULL},	   {".zip", NULL},
-	};
-
-	for (size_t i = 0; i < JSL_COUNT(formats); i++)
-		if (client_has_suffix(file, formats[i].suffix))
-			return formats[i].compression;
-	return "none";
-}
 
 int client_volume_export(const struct client *c, const struct client_line *line)
 {
@@ -52,7 +34,7 @@ int client_volume_export(const struct client *c, const struct client_line *line)
 		.kind = "archive", .name = file, .fd = -1};
 	struct client_transfer t = {
 		.subject = name, .noun = "export", .verb = "exporting"};
-	json_auto_t *compression = json_string(compression_of(file));
+	json_auto_t *compression = json_string(client_compression_of(file));
 	json_auto_t *volume = NULL;
 	jsl_autofree char *path = NULL;
 	int code;
@@ -71,7 +53,9 @@ int client_volume_export(const struct client *c, const struct client_line *line)
 	path = client_volume_path(volume, "/export");
 	client_add_parameter(&path, "compression", compression);
 	client_add_parameter(&path, "data", client_option(line, "data"));
+	t.check = client_archive_check_new(json_string_value(compression));
 	code = client_transfer_receive(c, &t, path, &d);
+	client_archive_check_free(t.check);
 	if (code == 0 && d.path != NULL)
 		client_complain("exported %s to %s (%.1f MB)", name, file,
 				client_transfer_mb(&t));
@@ -120,12 +104,10 @@ static int open_source(const char *file, struct client_range *range)
 	return 0;
 }
 
-static int print_import(const struct client *c, const char *name,
+static int print_import(const struct client *c, const char *name, const json_t *before,
 			const struct client_reply *reply)
 {
 	json_auto_t *result = client_answer(c, reply, name, "bytes");
-	jsl_autofree char *amount = client_volume_amount(
-		json_object_get(result, "bytes"), json_object_get(result, "files"));
 
 	if (client_in_doubt(reply) && !reply->is_final)
 		client_complain("before you try again, check whether the import has "
@@ -133,15 +115,7 @@ static int print_import(const struct client *c, const char *name,
 				name);
 	if (result == NULL)
 		return CLIENT_EXIT_CLUSTER;
-	if (c->json) {
-		client_print_json(c, result);
-		return client_flush();
-	}
-	client_complain("imported %s into %s; until the next import, you can save the "
-			"earlier data with: jsl-client volume %s export FILE --data "
-			"replaced",
-			amount, name, name);
-	return 0;
+	return client_print_replacement(c, before, result, "imported");
 }
 
 static int send_archive(const struct client *c, const struct client_line *line,
@@ -168,7 +142,7 @@ static int send_archive(const struct client *c, const struct client_line *line,
 	if (code != 0)
 		return code;
 	client_send(c, req, NULL, NULL, &reply);
-	return print_import(c, name, &reply);
+	return print_import(c, name, volume, &reply);
 }
 
 int client_volume_import(const struct client *c, const struct client_line *line)

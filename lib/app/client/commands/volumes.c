@@ -39,6 +39,13 @@ static int describe(const struct client *c, const struct client_line *line)
 	return volume != NULL ? client_volume_print(c, volume) : CLIENT_EXIT_CLUSTER;
 }
 
+/* A volume that was too small stays unavailable until its worker has the new size. */
+static bool has_same_problem(const json_t *now, const json_t *before)
+{
+	return json_equal(json_object_get(now, "problem"),
+			  json_object_get(before, "problem"));
+}
+
 /* Sends @body once, and prints the changed volume. */
 static int change(const struct client *c, const char *name, const char *method,
 		  const char *rest, const json_t *body)
@@ -53,6 +60,7 @@ static int change(const struct client *c, const char *name, const char *method,
 	client_send(c, (struct client_request){.method = method, .path = path}, body,
 		    NULL, &reply);
 	after = client_answer(c, &reply, name, "id");
+	client_volume_await(c, before, has_same_problem, CLIENT_REPORT_S, &after);
 	return after != NULL ? client_volume_print(c, after) : CLIENT_EXIT_CLUSTER;
 }
 
@@ -77,7 +85,21 @@ static int adopt(const struct client *c, const struct client_line *line)
 {
 	json_auto_t *body = client_option_fields(line);
 
+	json_object_set(body, "accept_loss", client_option(line, "accept-loss"));
 	return change(c, line->words[1], "POST", "/adopt", body);
+}
+
+/* The repository of an old copy belongs to the current volume. */
+static void print_kept_snapshots(const json_t *volume)
+{
+	if (strcmp(client_string(volume, "repository", "external"), "external") != 0 ||
+	    json_is_true(json_object_get(volume, "old_copy")))
+		return;
+	client_complain("if the workers have a volumes { repository }, the snapshots "
+			"remain there until you delete them. To get the data back, run "
+			"this, and import DIR as a tar archive: restic -r REPOSITORY/%s "
+			"restore latest --target DIR",
+			client_string(volume, "id", ""));
 }
 
 static int delete_volume(const struct client *c, const struct client_line *line)
@@ -102,7 +124,10 @@ static int delete_volume(const struct client *c, const struct client_line *line)
 		return code;
 	client_send(c, (struct client_request){.method = "DELETE", .path = path}, NULL,
 		    NULL, &reply);
-	return reply.status == 204 ? 0 : client_problem(c, &reply, name);
+	if (reply.status != 204)
+		return client_problem(c, &reply, name);
+	print_kept_snapshots(volume);
+	return 0;
 }
 
 static const struct action {
@@ -115,11 +140,12 @@ static const struct action {
 	{"snapshots", client_snapshots, "", CLIENT_JSON | CLIENT_WORKER},
 	{"restore", client_volume_restore, " latest",
 	 CLIENT_JSON | CLIENT_YES | CLIENT_ACCEPT_LOSS | CLIENT_WORKER},
+	{"forget", client_snapshot_forget, " 3f9c21ab", CLIENT_YES},
 	{"move", client_volume_move, " 2", CLIENT_JSON},
 	{"export", client_volume_export, " data.tar.gz", CLIENT_DATA},
 	{"import", client_volume_import, " data.tar.gz", CLIENT_JSON | CLIENT_YES},
 	{"resize", resize, " 2048", CLIENT_JSON},
-	{"adopt", adopt, "", CLIENT_JSON | CLIENT_OWNER},
+	{"adopt", adopt, "", CLIENT_JSON | CLIENT_OWNER | CLIENT_ACCEPT_LOSS},
 	{"delete", delete_volume, "", CLIENT_YES},
 };
 
@@ -146,10 +172,9 @@ static int refuse_action(const struct client_line *line)
 	for (size_t i = 0; i < JSL_COUNT(actions); i++)
 		jsl_nearest_offer(&nearest, actions[i].name);
 	suggestion = client_suggestion("", nearest.name);
-	client_complain(
-		"'%s' is not snapshot, snapshots, restore, move, export, import, resize, "
-		"adopt or delete%s (see volume --help)",
-		line->words[2], suggestion);
+	client_complain("'%s' is not snapshot, snapshots, restore, forget, move, export, "
+			"import, resize, adopt or delete%s (see volume --help)",
+			line->words[2], suggestion);
 	return CLIENT_EXIT_USAGE;
 }
 

@@ -222,6 +222,8 @@ static int print_failed_start(const struct client_rollout *rollout, const json_t
 	const char *detail = client_string(problem, "detail", "");
 	/* V8. The output of the start then names the copy from before. */
 	bool keeps_writes = strstr(detail, "volume keeps") != NULL;
+	/* The volume of a first deployment is deleted, but may still be listed. */
+	bool had_volume = strstr(detail, "its volume") != NULL;
 	const json_t *job = json_object_get(problem, "job");
 
 	client_rollout_print_failure(rollout, job, project);
@@ -233,7 +235,7 @@ static int print_failed_start(const struct client_rollout *rollout, const json_t
 	if (strstr(detail, "--force") == NULL)
 		detail = "the function does not start, so nothing was stored";
 	client_complain("%s: %s", name, detail);
-	if (!keeps_writes)
+	if (had_volume && !keeps_writes)
 		print_fate_of_volume(rollout->client, name);
 	return EXIT_FAILURE;
 }

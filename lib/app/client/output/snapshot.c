@@ -27,6 +27,7 @@ static const struct client_table snapshot_table = {
 		{"KIND", "kind", CLIENT_CELL_PLAIN, 0},
 		{"VERSION", "version", CLIENT_CELL_PLAIN, 0},
 		{"SIZE_MB", "size_mb", CLIENT_CELL_PLAIN, 0},
+		{"GENERATION", "generation", CLIENT_CELL_PLAIN, 0},
 	}};
 
 static uint64_t age_s(const json_t *snapshot)
@@ -35,6 +36,11 @@ static uint64_t age_s(const json_t *snapshot)
 
 	(void)jsl_timestamp_parse(client_string(snapshot, "time", ""), &us);
 	return now_s - jsl_min(now_s, us / 1000000);
+}
+
+json_t *client_snapshot_age_ms(const json_t *snapshot)
+{
+	return snapshot != NULL ? json_integer((json_int_t)age_s(snapshot) * 1000) : NULL;
 }
 
 static double megabytes(const json_t *object, const char *field)
@@ -49,9 +55,12 @@ int client_snapshots_print(const struct client *c, const json_t *snapshots)
 
 	for (size_t i = 0; !c->json && i < json_array_size(rows); i++) {
 		json_t *row = json_array_get(rows, i);
+		bool is_current =
+			json_is_true(json_object_get(row, "current_generation"));
 
-		json_object_set_new(row, "age_ms",
-				    json_integer((json_int_t)age_s(row) * 1000));
+		json_object_set_new(row, "age_ms", client_snapshot_age_ms(row));
+		json_object_set_new(row, "generation",
+				    json_string(is_current ? "current" : "other"));
 		json_object_set_new(row, "size_mb",
 				    json_sprintf("%.1f", megabytes(row, "bytes")));
 	}

@@ -9,6 +9,9 @@
 /** Print the array @snapshots as a table. Returns like client_flush(). */
 int client_snapshots_print(const struct client *c, const json_t *snapshots);
 
+/** The age (given) of @snapshot in milliseconds; NULL if @snapshot is NULL. */
+json_t *client_snapshot_age_ms(const json_t *snapshot);
+
 /** The ID, the time and the age of @snapshot (given). */
 char *client_snapshot_summary(const json_t *snapshot);
 

@@ -3,11 +3,14 @@
 
 #include "config.h"
 
+#include <errno.h>
 #include <string.h>
 #include <unistd.h>
+#include <zlib.h>
 
 #include "app/client/base/print.h"
 #include "app/client/output/transfer.h"
+#include "base/util.h"
 
 #define MB (1u << 20)
 
@@ -37,6 +40,22 @@ double client_transfer_mb(const struct client_transfer *t)
 	return (double)t->bytes / MB;
 }
 
+const char *client_compression_of(const char *file)
+{
+	static const struct {
+		const char *suffix, *compression;
+	} formats[] = {
+		{".gz", "gzip"}, {".tgz", "gzip"}, {".zst", "zstd"}, {".tzst", "zstd"},
+		{".7z", NULL},	 {".bz2", NULL},   {".lz4", NULL},   {".tbz2", NULL},
+		{".txz", NULL},	 {".xz", NULL},	   {".zip", NULL},
+	};
+
+	for (size_t i = 0; i < JSL_COUNT(formats); i++)
+		if (client_has_suffix(file, formats[i].suffix))
+			return formats[i].compression;
+	return "none";
+}
+
 int client_transfer_open(struct client_download *d, const char *what)
 {
 	if (strcmp(d->name, "-") != 0)
@@ -52,7 +71,14 @@ static int take(void *arg, const char *data, size_t len)
 {
 	struct client_transfer *t = arg;
 
-	t->err = client_write_all(t->fd, data, len);
+	if (t->check != NULL)
+		client_archive_check_feed(t->check, data, len);
+	if (t->compresses && t->bytes == 0)
+		t->gzip = gzdopen(dup(t->fd), "w1");
+	if (!t->compresses)
+		t->err = client_write_all(t->fd, data, len);
+	else if (gzfwrite(data, 1, len, t->gzip) != len)
+		t->err = errno != 0 ? -errno : -EIO;
 	client_transfer_progress(t, t->bytes + len, false);
 	return t->err;
 }
@@ -88,8 +114,13 @@ int client_transfer_receive(const struct client *c, struct client_transfer *t,
 		client_autoreply struct client_reply reply = {0};
 
 		(void)client_fetch(c, &req, &reply);
+		if (t->gzip != NULL && gzclose(t->gzip) != Z_OK && t->err == 0)
+			t->err = -errno;
 		if (t->err != 0)
 			return client_download_complain(d, t->err);
+		if (reply.status == 200 && t->check != NULL &&
+		    !client_archive_check_is_complete(t->check))
+			return complain_of_cut(t, d, "the archive is incomplete");
 		if (reply.status == 200 && t->bytes > 0)
 			return d->path != NULL ? client_download_commit(d, "") : 0;
 		if (t->bytes > 0)

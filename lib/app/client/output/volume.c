@@ -29,6 +29,7 @@ static const struct client_table volume_table = {
 		{"OWNER", "owner", CLIENT_CELL_PLAIN, 0},
 		{"ID", "id", CLIENT_CELL_PLAIN, 0},
 		{"PATH", "path", CLIENT_CELL_PLAIN, 0},
+		{"SNAPSHOT_AGE", "snapshot_age_ms", CLIENT_CELL_AGE, 0},
 	}};
 
 static double number(const json_t *volume, const char *field)
@@ -112,6 +113,9 @@ int client_volumes_print(const struct client *c, const json_t *volumes)
 		json_t *row = json_array_get(rows, i);
 
 		json_object_set_new(row, "snapshots", json_string(repository_of(row)));
+		json_object_set_new(
+			row, "snapshot_age_ms",
+			client_snapshot_age_ms(json_object_get(row, "last_snapshot")));
 		if (!is_measured(row))
 			continue;
 		json_object_set_new(row, "used_mb",
@@ -171,6 +175,33 @@ static void print_move(const json_t *volume)
 	print_line("move", text);
 }
 
+/* A worker of 0.5 does not report the causes. */
+static void print_copies(const json_t *volume)
+{
+	const json_t *undo = json_object_get(volume, "undo");
+	jsl_autofree char *discarded = client_format(
+		", by a failed %s (export --data discarded)",
+		client_string(volume, "discarded_by", "release or command"));
+	jsl_autofree char *replaced =
+		client_format(", by the last %s (export --data replaced)",
+			      client_string(volume, "replaced_by",
+					    "import, restore, command or release"));
+	jsl_autofree char *restore = client_format("jsl-client volume %s restore %s",
+						   client_string(volume, "name", ""),
+						   client_string(undo, "snapshot", ""));
+	jsl_autofree char *text = client_format(
+		"the %s of %.*sZ: %s", client_string(undo, "cause", "change"),
+		CLIENT_DATE_LEN, client_string(undo, "time", ""),
+		client_string(undo, "snapshot", NULL) != NULL
+			? restore
+			: "its snapshot is not stored yet");
+
+	print_time(volume, "discarded", discarded);
+	print_time(volume, "replaced", replaced);
+	print_time(volume, "previous", ", the last good data (export --data previous)");
+	print_line("undo", undo != NULL ? text : NULL);
+}
+
 int client_volume_print(const struct client *c, const json_t *volume)
 {
 	jsl_autofree char *use = use_of(volume);
@@ -195,10 +226,7 @@ int client_volume_print(const struct client *c, const json_t *volume)
 	print_snapshots(volume);
 	print_move(volume);
 	print_time(volume, "created", "");
-	print_time(volume, "discarded",
-		   ", by a failed release (export --data discarded)");
-	print_time(volume, "replaced",
-		   ", by an import or restore (export --data replaced)");
+	print_copies(volume);
 	if (client_flush() != 0)
 		return CLIENT_EXIT_CLUSTER;
 	print_problem(volume);
