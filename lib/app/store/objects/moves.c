@@ -69,8 +69,7 @@ static bool delete_copy(struct jsl_move_draft *d, const Store__Volume *by)
 static bool adopt_copy(Store__Volume *v, const Store__Volume *by)
 {
 	if (!jsl_volume_is_attached(v) || v->move != NULL ||
-	    (jsl_copy_role_of(v, by->disk, by->generation) != JSL_COPY_UNKNOWN &&
-	     JSL_RULE(S50_ADOPT)))
+	    jsl_copy_role_of(v, by->disk, by->generation) != JSL_COPY_UNKNOWN)
 		return false;
 	v->disk = by->disk;
 	v->generation = by->generation;
