@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: ci
+# test-needs: restic
 """usage: volume_routes.py [TEST...]
 
 Uses the routes below /volumes on a real cluster. Each response must fit /openapi.json.
@@ -207,6 +208,18 @@ class Routes(unittest.TestCase):
         empty: dict[str, Any] = {"snapshot": "empty"}
         self.assertIn("accept_loss", ann.refusal(400, "POST", VOLUME + "/restore", empty))
         ann.expect(403, "POST", VOLUME + "/restore", {**empty, "accept_loss": True})
+
+    def test_7_only_an_administrator_forgets_an_automatic_snapshot(self) -> None:
+        volume = wait_for("the data from before the import", lambda: ann.expect(200, "GET", VOLUME),
+                          lambda volume: volume["undo"]["snapshot"] is not None)
+        self.assertEqual((volume["undo"]["cause"], volume["replaced_by"]), ("import", "import"))
+        automatic = volume["undo"]["snapshot"]
+        manual = transfer(201, "POST", "snapshots").json["snapshot"]["id"]
+        transfer(403, "DELETE", f"snapshots/{automatic}")
+        transfer(204, "DELETE", f"snapshots/{manual}")
+        transfer(404, "DELETE", f"snapshots/{manual}")
+        admin.expect(204, "DELETE", f"{VOLUME}/snapshots/{automatic}")
+        wait_for_audit(f"volume notes snapshot {manual} forgotten by the key ann")
 
     def test_8_the_password_stays_with_the_volume(self) -> None:
         ann.expect(200, "PUT", "/functions/notes/password", {"password": "a long password"})
