@@ -123,7 +123,16 @@ static bool must_store_first(const struct jsl_planner *p)
 		       : has_data_to_store(p);
 }
 
-static struct jsl_step step_for_request(const struct jsl_planner *p)
+/* Manual snapshots in quick succession must not keep the scheduled one from its turn. */
+static bool yields_to_schedule(const struct jsl_planner *p, uint64_t now_ms)
+{
+	return p->request.step == JSL_STEP_SNAPSHOT &&
+	       p->request.makes == JSL_KIND_MANUAL && !has_data_to_store(p) &&
+	       p->agenda.due_ms <= now_ms && is_due(p, now_ms, JSL_STEP_SNAPSHOT) &&
+	       JSL_RULE(V10_TURN);
+}
+
+static struct jsl_step step_for_request(const struct jsl_planner *p, uint64_t now_ms)
 {
 	const struct jsl_planner_request *r = &p->request;
 	struct jsl_step step = {
@@ -132,6 +141,9 @@ static struct jsl_step step_for_request(const struct jsl_planner *p)
 
 	if (adds && lags_behind(p))
 		return (struct jsl_step){.kind = JSL_STEP_EXPIRE};
+	if (yields_to_schedule(p, now_ms))
+		return (struct jsl_step){.kind = JSL_STEP_SNAPSHOT,
+					 .makes = JSL_KIND_PERIODIC};
 	if (would_cost_replaced(p))
 		step = (struct jsl_step){.kind = JSL_STEP_SNAPSHOT,
 					 .source = JSL_ARBITER_REPLACED};
@@ -149,7 +161,7 @@ static struct jsl_step step_for_request(const struct jsl_planner *p)
 
 static struct jsl_step wanted_step(const struct jsl_planner *p, uint64_t now_ms)
 {
-	return p->request.step != JSL_STEP_NONE ? step_for_request(p)
+	return p->request.step != JSL_STEP_NONE ? step_for_request(p, now_ms)
 						: step_by_agenda(p, now_ms);
 }
 
@@ -300,7 +312,8 @@ static bool end_step(struct jsl_planner *p, uint64_t now_ms,
 	return end_request(p, step->outcome, ret);
 }
 
-static bool next_for_request(struct jsl_planner *p, struct jsl_planner_action *ret)
+static bool next_for_request(struct jsl_planner *p, uint64_t now_ms,
+			     struct jsl_planner_action *ret)
 {
 	struct jsl_step wanted;
 
@@ -310,7 +323,7 @@ static bool next_for_request(struct jsl_planner *p, struct jsl_planner_action *r
 		return end_request(p, JSL_PLANNER_CANCELLED, ret);
 	if (p->view.is_barred)
 		return end_request(p, JSL_PLANNER_BARRED, ret);
-	wanted = step_for_request(p);
+	wanted = step_for_request(p, now_ms);
 	if (wanted.source == JSL_ARBITER_ROLES)
 		return end_request(p, JSL_PLANNER_NOT_FOUND, ret);
 	if (p->step.kind == JSL_STEP_NONE && !jsl_step_runs_restic(wanted.kind))
@@ -348,7 +361,7 @@ bool jsl_planner_next(struct jsl_planner *p, uint64_t now_ms,
 		review_step(p, now_ms);
 	if (p->step.phase == JSL_STEP_HAS_ENDED)
 		return end_step(p, now_ms, ret);
-	if (next_for_request(p, ret) || next_task(p, ret))
+	if (next_for_request(p, now_ms, ret) || next_task(p, ret))
 		return true;
 	if (!jsl_arbiter_next(&p->arbiter, &ret->order))
 		return false;

@@ -70,7 +70,8 @@ static size_t count_beside(const struct snapshot *s, bool are_older)
 	size_t n = 0;
 
 	each_snapshot(other) n +=
-		(other->entry.time_ms < s->entry.time_ms) == are_older && other != s;
+		other != s && (other->entry.time_ms == s->entry.time_ms ||
+			       (other->entry.time_ms < s->entry.time_ms) == are_older);
 	return n;
 }
 

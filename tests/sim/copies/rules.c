@@ -82,14 +82,24 @@ static void drop_promise(size_t i)
 	w.ledger.promises[i] = w.ledger.promises[--w.ledger.n_promises];
 }
 
-/* Of very many promises, only the first and the last ones hold. */
+void rules_try(void)
+{
+	expect(w.ledger.n_tries < STATES, "too many tries");
+	w.ledger.tries_ms[w.ledger.n_tries++ % STATES] = w.now_ms;
+}
+
+/* Of more than 200 tries in a week, only the first and the last ones are covered. */
 static bool is_binding(const struct promise *p)
 {
-	size_t n_earlier = 0;
+	size_t n_earlier = 0, n_later = 0;
 
-	for (size_t i = 0; i < w.ledger.n_promises; i++)
-		n_earlier += w.ledger.promises[i].made_ms < p->made_ms;
-	return n_earlier < 50 || w.ledger.n_promises - n_earlier <= 50;
+	for (size_t i = 0; i < w.ledger.n_tries; i++) {
+		uint64_t ms = w.ledger.tries_ms[i];
+
+		n_earlier += ms <= p->made_ms && ms + WEEK + MINUTE > p->made_ms;
+		n_later += ms + MINUTE > p->made_ms;
+	}
+	return n_earlier < 100 || n_later < 100;
 }
 
 void rules_forgive(const struct snapshot *s)
@@ -180,6 +190,15 @@ static void check_waits(void)
 	}
 }
 
+/* Manual snapshots must not delay the schedule, but the other acts of users may. */
+static bool is_interrupted(void)
+{
+	const struct jsl_planner *p = &w.worker.planner;
+
+	return worker_is_busy() &&
+	       (p->request.makes != JSL_KIND_MANUAL || p->agenda.extra_ms != 0);
+}
+
 void rules_check(void)
 {
 	struct ledger *l = &w.ledger;
@@ -188,7 +207,7 @@ void rules_check(void)
 	if (is_broken())
 		rules_fault();
 	if (l->periodic_by_ms != 0 &&
-	    (was_faulty_lately() || worker_is_busy() || w.file.state.unsaved != 0))
+	    (was_faulty_lately() || is_interrupted() || w.file.state.unsaved != 0))
 		l->periodic_by_ms = jsl_max(l->periodic_by_ms, w.now_ms + SLACK_MS);
 	expect(!w.takes_snapshots || l->periodic_by_ms == 0 ||
 		       w.now_ms <= l->periodic_by_ms,

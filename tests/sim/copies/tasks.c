@@ -83,6 +83,8 @@ static void accept_loss(void)
 
 	expect(w.worker.planner.request.is_admin && w.ledger.has_warned,
 	       "V12: a loss is accepted by an API key, or before its warning");
+	if (!r->is_unmounted)
+		return;
 	for (size_t i = r->n; i-- > 0;) {
 		if (r->of[i].is_misplaced)
 			continue;

@@ -184,7 +184,7 @@ static void await_user(void)
 {
 	for (uint64_t until_ms = w.now_ms + HOUR;
 	     worker_is_busy() && w.failure == NULL;) {
-		pass(SECOND);
+		pass(w.worker.planner.request.makes == JSL_KIND_MANUAL ? 50 : SECOND);
 		expect(w.now_ms < until_ms, "V6: a request never ends");
 	}
 }
@@ -200,7 +200,7 @@ static void burst(void)
 	pause_ms = jsl_min(pause_ms, 100 * w.interval_ms);
 	for (; n > 0 && w.failure == NULL; n--) {
 		perform(act);
-		pass(between(0, 3 * SECOND));
+		pass(between(0, jsl_min(pause_ms, 3 * SECOND)));
 		if (w.is_stormy && chance(15))
 			inject();
 		if (is_patient)
@@ -208,6 +208,20 @@ static void burst(void)
 		if (writes)
 			worker_call();
 		pass(between(0, pause_ms));
+	}
+}
+
+/* A script takes one manual snapshot after the other, for longer than the interval. */
+static void take_snapshots_without_pause(void)
+{
+	uint64_t until_ms = w.now_ms + w.interval_ms + 5 * MINUTE;
+
+	while (w.now_ms < until_ms && w.failure == NULL) {
+		worker_call();
+		pass(50);
+		worker_request((struct jsl_planner_request){.step = JSL_STEP_SNAPSHOT,
+							    .makes = JSL_KIND_MANUAL});
+		await_user();
 	}
 }
 
@@ -228,6 +242,8 @@ static void begin(uint64_t seed, bool is_tracing)
 	worker_begin();
 	(void)worker_claim(0, true, WRITES);
 	pass(10 * MINUTE);
+	if (w.takes_snapshots && w.interval_ms < HOUR)
+		take_snapshots_without_pause();
 	w.is_stormy = seed % 3 != 0;
 }
 

@@ -201,7 +201,8 @@ void worker_crash(bool is_power_cut)
 			set_state(d, d->synced);
 		d->saved_as = 0;
 	}
-	w.ledger.is_surprised |= w.repository.is_unmounted;
+	w.ledger.is_surprised |= w.repository.is_unmounted ||
+				 w.file.inventory.witness_id <= w.repository.last_lost_id;
 	reset(&w.file.state);
 	p->agenda.due_ms = w.file.agenda.due_ms;
 	p->agenda.extra_ms = w.file.agenda.extra_ms;
@@ -225,6 +226,28 @@ void worker_request(struct jsl_planner_request request)
 
 /* ---- actions ---- */
 
+static void save(const struct jsl_arbiter_action *a)
+{
+	struct dir *live = &w.dirs[a->state.dirs[JSL_ARBITER_LIVE]];
+	bool is_start = a->change == JSL_ARBITER_SETTLED && a->step == JSL_STEP_NONE;
+	struct worker *k = &w.worker;
+
+	if (a->change == JSL_ARBITER_SWITCHED ||
+	    (a->change == JSL_ARBITER_ARMED && a->step == JSL_STEP_COMMAND))
+		rules_try();
+	if (a->change ==
+	    JSL_ARBITER_UNDONE) /* a mirror's digest does not cover mappings */
+		live->saved_as = 0;
+	if (is_start)
+		live->synced = live->state;
+	k->is_passing = is_start || (a->change == JSL_ARBITER_SETTLED &&
+				     k->planner.arbiter.holder != NULL);
+	k->state = a->state;
+	k->change = a->change;
+	k->needs_sync = a->needs_sync;
+	k->is_dirty = k->is_awaited = true;
+}
+
 static void obey(const struct jsl_planner_action *action)
 {
 	const struct jsl_arbiter_action *a = &action->order;
@@ -241,17 +264,7 @@ static void obey(const struct jsl_planner_action *action)
 	case JSL_ARBITER_PAUSE: jsl_arbiter_paused(&k->planner.arbiter); break;
 	case JSL_ARBITER_UNPAUSE: break;
 	case JSL_ARBITER_AWAIT_LOCK: jsl_arbiter_unlocked(&k->planner.arbiter); break;
-	case JSL_ARBITER_SAVE:
-		k->state = a->state;
-		k->change = a->change;
-		k->is_passing = a->change == JSL_ARBITER_SETTLED &&
-				k->planner.arbiter.holder != NULL;
-		if (a->change ==
-		    JSL_ARBITER_UNDONE) /* a mirror's digest does not cover mappings */
-			w.dirs[a->state.dirs[JSL_ARBITER_LIVE]].saved_as = 0;
-		k->needs_sync = a->needs_sync;
-		k->is_dirty = k->is_awaited = true;
-		break;
+	case JSL_ARBITER_SAVE: save(a); break;
 	case JSL_ARBITER_CONTINUE: task_continue(); break;
 	case JSL_ARBITER_CANCEL: task_cancel(TASK); break;
 	default: task_begin(action); break;

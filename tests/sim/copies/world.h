@@ -92,7 +92,7 @@ struct worker {
 	struct task tasks[UPKEEP + 1];
 	uint64_t live_digest;
 	uint64_t judged_history; /* at the last list */
-	bool is_passing;	 /* the awaited save ends a successful trial */
+	bool is_passing;	 /* the awaited save accepts the live data */
 	bool is_moving;
 };
 
@@ -109,7 +109,8 @@ struct ledger {
 	bool is_in_doubt; /* a trial without an undo has not finished */
 	unsigned before_trial, before_halt, exported;
 	struct promise promises[PROMISES];
-	size_t n_promises;
+	size_t n_promises, n_tries;
+	uint64_t tries_ms[STATES]; /* of imports, restores and commands */
 	uint64_t periodic_by_ms; /* the live data must have a periodic snapshot; 0: it has
 				  */
 	uint64_t faulty_ms;	 /* the last time at which something was broken */
@@ -181,6 +182,7 @@ void task_on_timer(enum timer t);
 /* rules.c */
 void rules_check(void);
 void rules_fault(void);
+void rules_try(void);
 void rules_acknowledge(void);
 void rules_grant(const struct instance *i);
 void rules_admit(const struct instance *i);
