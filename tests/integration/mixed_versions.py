@@ -68,7 +68,7 @@ class Upgrade(unittest.TestCase):
         self.snapshot = self.send_to_volume("POST", "/volumes/diary/snapshots").json["snapshot"]
 
     def send_to_volume(self, method: str, path: str, body: object = None) -> Response:
-        wait_for("the volume", lambda: self.api.retry("GET", "/volumes/diary").json,
+        wait_for("the volume", lambda: dict(self.api.retry("GET", "/volumes/diary").json),
                  lambda volume: volume["state"] == "ready")
         return self.api.ok(method, path, body)
 

@@ -9,7 +9,8 @@ import log_client
 from fixture import Cluster, wait_for
 
 FUNCTIONS = 8  # without a preference for voters, about half would log at the other peer
-ENV = {"TOKEN": "12345:secret\n", "OVERLAP": "secret-and-more", "SHORT": "bot", "PLAIN": "no-secret"}
+ENV = {"TOKEN": "12345:secret\n", "OVERLAP": "secret-and-more", "SHORT": "bot",
+       "PLAIN": "no-secret"}
 
 cluster = Cluster(token="the-admin-token-of-this-test-run")
 cluster.add_peer("vote = false")
@@ -23,7 +24,7 @@ class Secrets(unittest.TestCase):
             api.ok("PUT", f"/functions/{name}", {"cases": [{}], "env": ENV, "plain_env": ["PLAIN"],
                                                  "access_log": True})
             api.with_token("").expect(401, "GET", f"/fn/{name}/bot12345:secret-and-more/no-secret")
-            line, = wait_for("the line", lambda: log_client.read(api, name)["lines"])
+            line, = wait_for("the line", lambda: list(log_client.read(api, name)["lines"]))
             self.assertIn(f" /fn/{name}/bot{'*' * 21}/no-secret 401 ", line["text"])
 
 

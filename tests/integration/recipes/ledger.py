@@ -119,7 +119,7 @@ class Ledger:
             name: stored[name] for name in ("kind", "created", "request", *HANDLER_SETTINGS)}
 
     def add_application(self, gateway: Gateway) -> None:
-        """Stores fields of store format 3 and 4, and lets a function print. This needs a real JDK."""
+        """Stores fields of store formats 3 and 4, and lets a function print. It needs a JDK."""
         objects: dict[str, dict[str, object]] = {
             "/keys/host": {"hosting": True, "domains": ["*.test"], "sleeping": 5, "streams": 6,
                            "volumes_mb": 700},

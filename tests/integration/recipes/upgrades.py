@@ -194,7 +194,8 @@ def keep(s: Scenario) -> None:
     s.end()
     (s.top / "facts.json").write_text(json.dumps(facts, indent=1))
     directories = [machine.data.relative_to(s.top) for machine in s.peers(voters)]
-    directories += [path.relative_to(s.top) for pattern in (PROJECT, EXPORT, LOGS, INSTANCES, VOLUMES)
+    directories += [path.relative_to(s.top)
+                    for pattern in (PROJECT, EXPORT, LOGS, INSTANCES, VOLUMES)
                     for path in s.top.glob(pattern)]
     for journal in s.top.glob("*/var/lib/jsl/peer-*/journal-*"):
         subprocess.run(["fallocate", "--dig-holes", journal], check=True)

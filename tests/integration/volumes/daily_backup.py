@@ -44,7 +44,8 @@ def deploy_at(worker: Node, other: Node, name: str) -> str:
 
 
 def volumes_are_ready() -> bool:
-    return all(volume["state"] == "ready" for volume in api.retry("GET", "/volumes").json["volumes"])
+    volumes = api.retry("GET", "/volumes").json["volumes"]
+    return all(volume["state"] == "ready" for volume in volumes)
 
 
 class Backups(unittest.TestCase):

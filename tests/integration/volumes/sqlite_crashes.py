@@ -90,7 +90,8 @@ class Scenario:
         self.cluster, self.disk, self.api = cluster, disk, cluster.gateway.client
         self.dice, self.load = random.Random(args.seed), Load(self.api)
         self.synchronous = "off" if args.without_syncs else "full"
-        server = compile_archive(Path(__file__).with_name("SqlServer.java"), cluster.dir / "classes")
+        server = compile_archive(Path(__file__).with_name("SqlServer.java"),
+                                 cluster.dir / "classes")
         self.code = {"archive": self.upload(server), "jars": [self.upload(sqlite_jar())],
                      "main": "SqlServer"}
         self.succeeded: set[int] = set()
