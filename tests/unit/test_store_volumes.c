@@ -830,6 +830,22 @@ START_TEST(an_accepted_loss_ends_a_move_and_keeps_both_directories)
 }
 END_TEST
 
+START_TEST(only_a_volume_with_such_a_path_keeps_the_form_of_docker)
+{
+	begin_with_disks();
+	EXPECT(release("good 10"), OK);
+	expect_refusal(at("./data:/data", patch()), CODE(BAD_REQUEST), "such as /data");
+	DISK(HOME)->path = "data:/data";
+	DISK(HOME)->dirs[DISK(HOME)->n_dirs++] = (struct dir){7, 8, 10, "f"};
+	PASS(100);
+	EXPECT(adopt_for("owner"), OK);
+	EXPECT(release("good 20"), OK);
+	EXPECT(at("./data:/data", release("good 30")), OK);
+	EXPECT(at("/data:ro", patch()), BAD_REQUEST);
+	finish();
+}
+END_TEST
+
 SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   placement_prefers_space_that_is_not_promised,
 	   a_failed_first_deployment_leaves_nothing_behind,
@@ -860,4 +876,5 @@ SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   nothing_new_is_stored_while_a_voter_runs_0_5,
 	   workers_that_share_a_repository_compare_its_password,
 	   a_restore_of_the_store_ends_a_move,
-	   an_accepted_loss_ends_a_move_and_keeps_both_directories)
+	   an_accepted_loss_ends_a_move_and_keeps_both_directories,
+	   only_a_volume_with_such_a_path_keeps_the_form_of_docker)
