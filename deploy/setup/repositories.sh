@@ -17,6 +17,16 @@ take_snapshots() {
 	done
 }
 
+# config_of REPOSITORY: prints the path of its file "config", which may be missing. A repository whose
+# first creation was interrupted can be in the subdirectory "retry".
+config_of() {
+	if [ -f "$1/retry/config" ] && [ ! -f "$1/config" ]; then
+		echo "$1/retry/config"
+	else
+		echo "$1/config"
+	fi
+}
+
 # copy_repository FROM TO PREVIOUS: the peer changes a repository only while it holds the same lock.
 # All files but "config" are named by their contents, so those of the previous copy are linked.
 copy_repository() (
@@ -24,11 +34,11 @@ copy_repository() (
 	exec 9<.
 	flock 9 || exit
 	find . -type d -print0 | (mkdir "$2" && cd "$2" && xargs -0 mkdir -p) || exit
-	find . -type f ! -path './locks/*' -exec sh -ec '
+	find . -type f ! -path '*/locks/*' -exec sh -ec '
 		to=$1 previous=$2
 		shift 2
 		for file; do
-			if [ "$file" = ./config ] || ! ln "$previous/$file" "$to/$file" 2>/dev/null; then
+			if [ "${file##*/}" = config ] || ! ln "$previous/$file" "$to/$file" 2>/dev/null; then
 				cp -P "$file" "$to/$file"
 			fi
 		done' sh "$2" "$3" {} +
@@ -41,8 +51,8 @@ copy_repositories() {
 	[ ! -f "$1/password" ] || cp -P "$1/password" "$2"
 	for repository in "$1"/*/; do
 		id=$(basename "$repository")
-		[ ! -f "$repository/config" ] || copy_repository "$repository" "$2/$id" "$3/$id" ||
-			rm -rf "${2:?}/$id"
+		[ ! -f "$(config_of "$repository")" ] ||
+			copy_repository "$repository" "$2/$id" "$3/$id" || rm -rf "${2:?}/$id"
 	done
 }
 
@@ -58,7 +68,7 @@ why_lacking() {
 	local*)
 		if [ "$(fact worker)" != "$worker" ]; then
 			echo "its snapshots are only on worker $(fact worker): use a remote repository"
-		elif [ ! -f "$1/$(fact id)/config" ] && ! fact used | grep -q ' in 0 files'; then
+		elif [ ! -f "$(config_of "$1/$(fact id)")" ] && ! fact used | grep -q ' in 0 files'; then
 			echo "its repository is missing or cannot be copied: see the errors above"
 		fi
 		;;
@@ -82,8 +92,8 @@ report_lacking() {
 
 # has_repository BACKUP PATTERNS: true if the backup has a repository whose ID matches a line.
 has_repository() {
-	for config in "$1"/snapshots/*/config; do
-		[ -f "$config" ] && basename "${config%/*}" | grep -qx "$2" && return
+	for copy in "$1"/snapshots/*; do
+		[ -f "$(config_of "$copy")" ] && basename "$copy" | grep -qx "$2" && return
 	done
 	return 1
 }
@@ -92,7 +102,8 @@ has_repository() {
 # A repository that was created anew has another "config", and lacks the earlier snapshots.
 remove_older_copies() {
 	for copy in jsl-*/snapshots/*/; do
-		if [ "${copy%%/*}" != "$1" ] && cmp -s "$copy/config" "$1/${copy#*/}/config"; then
+		if [ "${copy%%/*}" != "$1" ] &&
+			cmp -s "$(config_of "$copy")" "$(config_of "$1/${copy#*/}")"; then
 			rm -r "$copy"
 		fi
 	done
