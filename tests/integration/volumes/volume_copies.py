@@ -109,7 +109,8 @@ class Faults(Case):
 
     def test_failed_releases_keep_the_last_good_data_of_a_service(self) -> None:
         def saved_rows() -> list[bytes]:
-            return unpack(self.api.ok("GET", "/volumes/bot/export?data=previous").data)["rows"].split()
+            archive = self.api.ok("GET", "/volumes/bot/export?data=previous").data
+            return unpack(archive)["rows"].split()
 
         self.restart()
         bot = Script(self.api, "bot")
@@ -133,7 +134,8 @@ class Faults(Case):
     def test_a_missing_mount_costs_no_copy_and_shows_in_health(self) -> None:
         self.start()
         earlier = self.shop.snapshot()
-        directory, aside = self.repository.dir / self.shop.volume()["id"], self.cluster.dir / "aside"
+        directory = self.repository.dir / self.shop.volume()["id"]
+        aside = self.cluster.dir / "aside"
         directory.rename(aside)
         self.shop.add("second").release("v2")
         self.shop.await_warning("snapshot_failing", f"volume shop forget {earlier}")
