@@ -201,11 +201,11 @@ class Paths(InFolder):
         project(artifact="target/web.jar")
         for module, counts in [("libs/core", True), ("libs/a/b/c/util", True), ("apps", True),
                                ("libs/mocks", False), ("libs/other", False)]:
-            path = f"../../{module}/src/main/resources/m.txt"
-            os.utime(path)
+            changed = f"../../{module}/src/main/resources/m.txt"
+            os.utime(changed)
             messages = client("deploy", HAS, DEPLOYED).err
-            self.assertEqual(counts, f"older than {path}; run mvn -f ../.." in messages, module)
-            os.utime(path, (1, 1))
+            self.assertEqual(counts, f"older than {changed}; run mvn -f ../.." in messages, module)
+            os.utime(changed, (1, 1))
 
     def test_no_path_or_link_leaves_the_project(self) -> None:
         outside = os.path.abspath("A.java")

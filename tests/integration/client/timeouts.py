@@ -58,9 +58,11 @@ class Timeouts(Waiting):
         self.expect_exit(125, "timed out")
 
     def test_the_wait_for_an_undo_ends(self) -> None:
-        pending = {"undo": {"time": "2026-01-01T00:00:00Z", "cause": "import", "snapshot": None}}
-        volume = {"name": "f", "id": "1"}
-        for later, text in ({}, "to find the earlier data"), (pending, "only on the worker's disk"):
+        undo = {"time": "2026-01-01T00:00:00Z", "cause": "import", "snapshot": None}
+        volume: dict[str, object] = {"name": "f", "id": "1"}
+        cases: list[tuple[dict[str, object], str]] = [
+            ({}, "to find the earlier data"), ({"undo": undo}, "only on the worker's disk")]
+        for later, text in cases:
             listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
             self.child = self.enterContext(launched("volume f restore a --yes", listener))
             for body in volume, {"snapshots": [{"id": "a"}]}, {"bytes": 0}, volume | later:

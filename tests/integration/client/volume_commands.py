@@ -110,10 +110,10 @@ class Volumes(InFolder):
         self.assertEqual(TAR, client("volume f export -", VOLUME, answer(TAR)).out)
 
     def test_a_compressed_export_needs_the_ends_of_its_stream_and_its_archive(self) -> None:
-        for name, compress in ("a.tgz", gzip.compress), ("a.tzst", zstd):
-            whole = compress(TAR)
+        for name, whole, cut in [("a.tgz", gzip.compress(TAR), gzip.compress(TAR[:-512])),
+                                 ("a.tzst", zstd(TAR), zstd(TAR[:-512]))]:
             client(f"volume f export {name}", VOLUME, answer(whole))
-            for broken in whole[:40], whole[:-1], compress(TAR[:-512]), TAR:
+            for broken in whole[:40], whole[:-1], cut, TAR:
                 client(f"volume f export {name}", VOLUME, answer(broken), code=125)
             self.assertEqual(whole, Path(name).read_bytes())
 

@@ -211,7 +211,7 @@ class Routes(unittest.TestCase):
 
     def test_7_only_an_administrator_forgets_an_automatic_snapshot(self) -> None:
         volume = wait_for("the data from before the import", lambda: ann.expect(200, "GET", VOLUME),
-                          lambda volume: volume["undo"]["snapshot"] is not None)
+                          lambda volume: bool(volume["undo"]["snapshot"]))
         self.assertEqual((volume["undo"]["cause"], volume["replaced_by"]), ("import", "import"))
         automatic = volume["undo"]["snapshot"]
         manual = transfer(201, "POST", "snapshots").json["snapshot"]["id"]
