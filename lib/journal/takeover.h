@@ -42,8 +42,7 @@ struct jsl_journal__takeover {
 void jsl_journal__state_receive(struct jsl_journal *j, struct jsl_journal__peer *p,
 				const struct jsl_journal_message *m);
 
-/* Takes the ENTRIES or SNAPSHOT @m of the source. Returns 0, or the error of taking it.
- */
+/* Takes the ENTRIES or SNAPSHOT @m of the source. Returns 0, or the error of that. */
 int jsl_journal__fetch_receive(struct jsl_journal *j,
 			       const struct jsl_journal_message *m);
 

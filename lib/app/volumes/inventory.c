@@ -29,8 +29,7 @@ void jsl_inventory_save(struct jsl_inventory *inv, uint64_t now_ms, uint64_t ver
 	bool is_switch = save->change == JSL_ARBITER_SWITCHED;
 	uint32_t aside = old->dirs[is_switch ? JSL_ARBITER_LIVE : JSL_ARBITER_SPARE];
 
-	/* A trial without a mirror leaves the unsaved data in the spare directory alone.
-	 */
+	/* A trial without a mirror leaves an unsaved spare directory alone. */
 	if ((is_switch || save->change == JSL_ARBITER_ARMED) &&
 	    (old->unsaved >> aside & 1) == 0) {
 		inv->dirs[aside].time_ms = now_ms;

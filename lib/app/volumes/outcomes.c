@@ -22,8 +22,7 @@ static uint32_t witness_of(const struct jsl_planner *p)
 
 /* ---- the actions of the arbiter ---- */
 
-/* A scheduled snapshot must be periodic itself, so no twin of another kind replaces it.
- */
+/* A scheduled snapshot must be periodic, so no twin of another kind replaces it. */
 static void describe_live_data(struct jsl_planner *p, const struct jsl_origin *mirror)
 {
 	struct jsl_step *step = &p->step;
@@ -192,8 +191,7 @@ void jsl_planner_task_ended(struct jsl_planner *p, uint64_t now_ms,
 
 /* ---- expiries ---- */
 
-/* After a restore of the store, this cluster may be a practice run beside the real one.
- */
+/* After a restore of the store, this may be a practice run beside the real cluster. */
 static bool may_forget(const struct jsl_planner *p)
 {
 	uint64_t history = p->arbiter.state.history;

@@ -82,8 +82,9 @@ static bool lags_behind(const struct jsl_planner *p)
 
 static struct jsl_step step_by_agenda(const struct jsl_planner *p, uint64_t now_ms)
 {
-	static const enum jsl_step_kind order[] = {JSL_STEP_EXPIRE, JSL_STEP_PRUNE,
-						   JSL_STEP_SNAPSHOT, JSL_STEP_VERIFY};
+	static const enum jsl_step_kind order[] = {JSL_STEP_SNAPSHOT, JSL_STEP_EXPIRE,
+						   JSL_STEP_PRUNE, JSL_STEP_SNAPSHOT,
+						   JSL_STEP_VERIFY};
 
 	if (!p->view.arbiter.takes_snapshots || p->view.is_barred)
 		return (struct jsl_step){0};
@@ -91,7 +92,9 @@ static struct jsl_step step_by_agenda(const struct jsl_planner *p, uint64_t now_
 		return (struct jsl_step){.kind = JSL_STEP_EXPIRE};
 	if (has_data_to_store(p) && p->agenda.retry_ms <= now_ms)
 		return store_oldest(p);
-	for (size_t i = 0; i < JSL_COUNT(order); i++)
+	/* V10: until the extra snapshot, the newest one has the data that was replaced.
+	 */
+	for (size_t i = p->agenda.extra_ms != 0 ? 0 : 1; i < JSL_COUNT(order); i++)
 		if (is_due(p, now_ms, order[i]))
 			return (struct jsl_step){.kind = order[i],
 						 .makes = JSL_KIND_PERIODIC,

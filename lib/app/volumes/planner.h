@@ -116,8 +116,7 @@ struct jsl_planner_result {
 /** The caller may read all members. */
 struct jsl_planner {
 	struct jsl_arbiter arbiter;
-	/* The state file has these. The caller clears `is_dirty` when it takes a change.
-	 */
+	/* The state file has these. The caller clears `is_dirty` for each change. */
 	struct jsl_agenda agenda;
 	struct jsl_inventory inventory;
 	bool is_dirty;

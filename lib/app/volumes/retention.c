@@ -131,8 +131,7 @@ static bool takes_place(struct tally *t, const struct jsl_retention_entry *e)
 	uint64_t hour = e->time_ms / MS_PER_HOUR;
 	const uint64_t periods[PERIODS] = {e->time_ms, hour, hour / 24,
 					   (hour / 24 + 3) / 7};
-	/* A copy that was stored twice, because of an interruption, takes only one place.
-	 */
+	/* After an interruption a copy may be stored twice, and takes one place. */
 	bool has_place = t->n[EACH] > 0 && t->last[EACH] == e->time_ms;
 
 	for (enum period p = 0; p < PERIODS; p++) {
@@ -161,8 +160,7 @@ static enum jsl_fate fate_by_kind(const struct jsl_retention *r, struct tally *t
 	return takes_place(t, e) ? JSL_FATE_KEEP : JSL_FATE_FORGET;
 }
 
-/* The holds of an earlier directory are unknown, so each of its snapshots may have one.
- */
+/* The holds of an earlier directory are unknown, so all its snapshots are held. */
 static enum jsl_fate fate_of(const struct jsl_retention *r, struct tally *t,
 			     const struct jsl_retention_entry *e)
 {

@@ -364,8 +364,7 @@ void rules_inherit(void)
 	}
 }
 
-/* A halt does not move, so the user then has seven days to return to the last good data.
- */
+/* A halt does not move, so the last good data then stays only as an undo does. */
 void rules_move(void)
 {
 	rules_inherit();

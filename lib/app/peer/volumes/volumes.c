@@ -138,8 +138,7 @@ static uint64_t advance(struct peer_volume *v, uint64_t now_us)
 	return jsl_min(at_us, volume__write(v, now_us));
 }
 
-/* V1. The catalog has the records of the former id until the leader has the next report.
- */
+/* V1. The catalog has the records of the former id until the next report. */
 static void leave_if_cloned(struct peer_volumes *all, const Store__DiskVolumes *records)
 {
 	int r;
