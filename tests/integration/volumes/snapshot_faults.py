@@ -173,6 +173,13 @@ class Faults(Case):
         self.assert_recovers(earlier)
         wait_for("the removal of the lock", lambda: not os.listdir(directory / "locks"))
 
+    def test_a_lasting_lock_shows_in_health(self) -> None:
+        self.start("snapshot-interval-ms = 2000")
+        with self.repository.spoiled("forget", "echo repository is already locked >&2; exit 1"):
+            wait_for("the warning", lambda: str(self.shop.add("more").warnings()),
+                     lambda warnings: "already locked" in warnings)
+        wait_for("the warning to end", lambda: not self.shop.warnings())
+
     def test_an_incomplete_snapshot_is_deleted(self) -> None:
         self.start()
         earlier = self.shop.snapshot()

@@ -144,6 +144,9 @@ class OnePeer(unittest.TestCase):
             self.assertEqual(self.shop.call().status, 503)
             (disk / "filler").unlink()
             self.shop.await_rows("first")
+            (disk / "filler").write_bytes(bytes(80 << 20))
+            self.shop.await_warning("volume_full", "is running, but could not be restarted")
+            self.assertEqual(self.shop.lines(), ["first"])
         finally:
             subprocess.check_call(["umount", "--lazy", disk])
 

@@ -159,8 +159,7 @@ static void mask_value(char *masked, struct jsl_bytes lines, const char *value)
 	}
 }
 
-/* Returns a copy (given) of @lines without the secrets of the version @number, or NULL.
- */
+/* Returns a copy (given) of @lines without the secrets of version @number, or NULL. */
 static char *mask_lines(const struct host *h, uint64_t number, const char *lines)
 {
 	const char *secrets[JSL_SPEC_VARIABLES_MAX];

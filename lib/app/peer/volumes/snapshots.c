@@ -145,13 +145,16 @@ static void end_snapshot(struct peer_volume *v, const struct jsl_step *step)
 			     kind_names[step->makes]);
 }
 
-/* The lock of another host expires within half an hour, and the step is repeated. */
+/* A lock that another host has left expires within half an hour, so one is no fault. */
 static void end_upkeep(struct peer_volume *v, const struct jsl_step *step)
 {
 	const char *cause = v->step.message;
 	bool has_failed = step->err != 0;
 
-	if (step->err == -EBUSY || step->kind == JSL_STEP_PRUNE || step->ends_request)
+	if (step->kind == JSL_STEP_PRUNE || step->ends_request)
+		return;
+	v->n_locked = step->err == -EBUSY ? v->n_locked + 1 : 0;
+	if (v->n_locked == 1)
 		return;
 	if (step->kind == JSL_STEP_EXPIRE)
 		set_fault(v, VOLUME_FAULT_EXPIRE, has_failed,

@@ -120,6 +120,7 @@ struct peer_volume {
 	struct volume_step step;
 	uint64_t turn; /* the number of its last step that ran restic */
 	char faults[VOLUME_FAULTS][PEER_VOLUME_TEXT_MAX * 3 / 4]; /* "": none */
+	unsigned n_locked; /* steps of the upkeep in a row that have met a foreign lock */
 	struct volume_move move;
 	bool awaits_lock, has_outlived_tasks;
 	uint64_t pause_end_us; /* UINT64_MAX: no instance is paused */
