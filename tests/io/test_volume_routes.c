@@ -256,7 +256,7 @@ START_TEST(a_lost_worker_and_an_unclaimed_volume_are_named)
 	worker.done(worker.arg,
 		    &(struct jsl_node_reply){.err = -ECONNRESET, .sent = true});
 	EXPECT(c, " 503 ", "Retry-After", "volume_unavailable", "either its old data");
-	c = request(EXPORT, ADMIN, "");
+	c = request(IMPORT, ADMIN HUGE, "tar");
 	tell_record(true);
 	EXPECT(c, " 409 ", "volume_conflict", "adopt");
 	end();

@@ -210,7 +210,8 @@ class Routes(unittest.TestCase):
         ann.expect(403, "POST", VOLUME + "/restore", {**empty, "accept_loss": True})
 
     def test_7_only_an_administrator_forgets_an_automatic_snapshot(self) -> None:
-        volume = wait_for("the data from before the import", lambda: ann.expect(200, "GET", VOLUME),
+        volume = wait_for("the data from before the import",
+                          lambda: dict(ann.expect(200, "GET", VOLUME)),
                           lambda volume: bool(volume["undo"]["snapshot"]))
         self.assertEqual((volume["undo"]["cause"], volume["replaced_by"]), ("import", "import"))
         automatic = volume["undo"]["snapshot"]
