@@ -77,25 +77,33 @@ static json_t *read_from_terminal(const char *name)
 	return NULL;
 }
 
+static json_t *body_of_file(struct jsl_bytes bytes)
+{
+	char *decoded = client_decode(&bytes);
+	json_t *body = NULL;
+
+	bytes = without_blank_lines(bytes);
+	if (bytes.len > 0)
+		body = body_with(bytes.data, bytes.len);
+	else
+		client_complain(
+			"standard input has no password; to remove one, use --delete");
+	free(decoded);
+	return body;
+}
+
 static json_t *read_from_input(void)
 {
 	jsl_autofree char *data = NULL;
-	jsl_autofree char *decoded = NULL;
-	struct jsl_bytes bytes = {0};
-	int err = client_fd_read(STDIN_FILENO, INPUT_MAX, &data, &bytes.len);
+	size_t len;
+	int err = client_fd_read(STDIN_FILENO, INPUT_MAX, &data, &len);
 
 	if (err != 0) {
 		client_complain("cannot read a password from standard input: %s",
 				jsl_strerror(err));
 		return NULL;
 	}
-	bytes.data = data;
-	decoded = client_decode(&bytes);
-	bytes = without_blank_lines(bytes);
-	if (bytes.len > 0)
-		return body_with(bytes.data, bytes.len);
-	client_complain("standard input has no password; to remove one, use --delete");
-	return NULL;
+	return body_of_file((struct jsl_bytes){data, len});
 }
 
 static void print_outcome(const char *name, const struct client_reply *reply)

@@ -139,7 +139,8 @@ int client_snapshot_forget(const struct client *c, const struct client_line *lin
 
 	if (volume == NULL)
 		return rest == NULL ? CLIENT_EXIT_USAGE : CLIENT_EXIT_CLUSTER;
-	req.path = path = client_volume_path(volume, rest);
+	path = client_volume_path(volume, rest);
+	req.path = path;
 	client_send(c, req, NULL, NULL, &reply);
 	if (reply.status != 204)
 		return client_problem_since(c, &reply, line->words[1], "0.6");
