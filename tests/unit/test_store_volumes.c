@@ -492,8 +492,9 @@ START_TEST(an_administrator_can_choose_the_old_copy_and_loses_nothing)
 	Store__Command c = STORE__COMMAND__INIT;
 	char id[17];
 
+	(void)id_of_old_copy(id);
 	CONFLICT(adopt_for(NULL), "export FILE");
-	CONFLICT(adopt_instead("f"), id_of_old_copy(id));
+	CONFLICT(adopt_instead("f"), id);
 	CONFLICT(on_volume(KIND(ADOPT_VOLUME), NULL, id), "adopt --accept-loss");
 	EXPECT(adopt_instead(id), OK);
 	PASS(1000);
