@@ -5,7 +5,7 @@
 # A rolling upgrade. Three peers and two gateways with a secret run the previous version (NEWS names
 # it). This version replaces them one by one while clients send programs without a pause. Then one
 # peer goes back to the previous version, and to this one again. Each request gets its own right
-# answer at the first attempt, the epoch never goes down, and no node refuses a message because of
+# answer from a single run, the epoch never goes down, and no node refuses a message because of
 # its version or its form. tests/integration/recipes/upgrades.py does the same for the store.
 
 old=$("${JSL_SRC:?}/tools/release/previous.sh")/bin || exit
@@ -179,7 +179,7 @@ for node in 1 2 3 100 101; do understood $node; done
 grep -hv '^200 .* $' "$dir"/client-* | head -n 5 || true
 awk '
 { requests++; workers[$3]++ }
-NF > 4 || $1 != 200 || $4 != 1 { bad++; print FILENAME ": " $0 }
+NF > 4 || $1 != 200 || ($4 != 1 && $4 != 2) { bad++; print FILENAME ": " $0 }
 # The client sent this request after it had the answer to the previous one.
 FNR > 1 && $2 < epoch { bad++; print FILENAME ": epoch " $2 " after " epoch }
 { epoch = $2 }
@@ -188,4 +188,10 @@ END {
 		requests, bad, workers[1], workers[2], workers[3]
 	exit bad > 0 || !workers[1] || !workers[2] # 3 leads for most of the time
 }' "$dir"/client-* ||
-	fail "a wrong answer, a second attempt, a lower epoch, or a worker without jobs: see above"
+	fail "a wrong answer, a third attempt, a lower epoch, or a worker without jobs: see above"
+
+# A job that the leader sends while its worker is leaving counts an attempt that never starts, so
+# the workers' logs tell how often a program has run.
+sed -n 's/.* queue job \([0-9a-f]*\) started, .*/\1/p' "$dir"/log/peer-*.verbose.log >"$dir/started"
+same "jobs that have started twice" "" "$(sort "$dir/started" | uniq -d)"
+same "the number of runs" "$(answers)" "$(wc -l <"$dir/started")"
