@@ -349,6 +349,13 @@ static void settle(void)
 	rules_check();
 }
 
+/* A crash is most interesting when the repository has changed before the state file. */
+static bool is_ahead_of_file(enum timer ended)
+{
+	return ended == UPKEEP && w.at_ms[WRITE] != 0 &&
+	       w.worker.tasks[UPKEEP].action.kind == JSL_PLANNER_FORGET;
+}
+
 void worker_run(uint64_t until_ms)
 {
 	for (settle(); w.failure == NULL && w.now_ms < until_ms; settle()) {
@@ -373,7 +380,7 @@ void worker_run(uint64_t until_ms)
 			end_start();
 		else
 			task_on_timer(next);
-		if (w.is_stormy && between(1, 300) == 1) {
+		if (w.is_stormy && between(1, is_ahead_of_file(next) ? 3 : 300) == 1) {
 			rules_fault();
 			worker_crash(chance(50));
 		}
