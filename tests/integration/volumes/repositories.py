@@ -5,6 +5,7 @@ JSL_TEST_RESTIC names another restic than the one in PATH, such as that of anoth
 """
 
 import contextlib
+import hashlib
 import os
 import secrets
 import shutil
@@ -12,15 +13,22 @@ import subprocess
 from pathlib import Path
 from typing import Iterator
 
+from cheap_repository import write_repository
 from fixture import Cluster, Node, read_proc, skip, wait_for, with_descendants
 
 RESTIC = os.environ.get("JSL_TEST_RESTIC") or shutil.which("restic") or skip("restic is missing")
-# It runs in the sandbox, whose home directory is the credentials-dir.
+# It runs in the sandbox, whose home directory is the credentials-dir. A local repository with the
+# usual password begins as a copy of one that opens quickly.
 WRAPPER = """#!/bin/sh
 for word; do
     while [ -e "$HOME/hold-$word" ]; do sleep 0.05; done
     [ ! -e "$HOME/before-$word" ] || . "$HOME/before-$word"
 done
+case "$RESTIC_REPOSITORY $* " in
+/*" init "*)
+    empty=$HOME/empty-$(tr -d '\\n' <"$RESTIC_PASSWORD_FILE" | sha256sum | cut -c -64)
+    [ ! -d "$empty" ] || exec cp -R "$empty/." "$RESTIC_REPOSITORY"
+esac
 exec "$HOME/restic" "$@"
 """
 
@@ -39,6 +47,8 @@ class Repository:
         (self.home / "wrapper").write_text(WRAPPER)
         (self.home / "wrapper").chmod(0o755)
         self.password = secrets.token_hex(16)
+        write_repository(self.home / f"empty-{hashlib.sha256(self.password.encode()).hexdigest()}",
+                         self.password)
         self.password_file = cluster.write_secret("snapshot-password", self.password)
         self.environment_file = cluster.write_secret("snapshot-environment")
 
