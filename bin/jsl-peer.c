@@ -7,6 +7,7 @@
 #include "app/daemon/daemon.h"
 #include "app/peer/daemon.h"
 #include "app/peer/java.h"
+#include "app/peer/machines/enroll.h"
 #include "app/peer/restore/restore.h"
 
 static const struct program program = {
@@ -14,6 +15,7 @@ static const struct program program = {
 	.which = PROGRAM_PEER,
 	.help = "usage: jsl-peer --config FILE --id N [options]\n"
 		"       jsl-peer --join HOST:PORT --listen ADDR:PORT --id N [options]\n"
+		"       jsl-peer --enroll TOKEN --config FILE [--listen ADDR:PORT]\n"
 		"       jsl-peer --check [--config FILE]\n"
 		"\n"
 		"A peer of a jsl cluster. It votes for a leader and runs Java programs.\n"
@@ -22,9 +24,10 @@ static const struct program program = {
 		"hosts\n"
 		"  --id N              id of this peer in the configuration\n"
 		"  --join HOST:PORT    run as an unlisted worker; any node, up to 16\n"
-		"  --listen ADDR:PORT  with --join: address that the other nodes use\n"
+		"  --listen ADDR:PORT  address for the others, with --join or --enroll\n"
 		"  --http ADDR:PORT    with --join: HTTP on loopback (default: PORT + "
-		"3)\n"
+		"3);\n"
+		"                      with --enroll: that of the new gateway\n"
 		"  --cluster NAME      with --join: name of the cluster (default: jsl)\n"
 		"  --secret-file FILE  with --join: secret of the cluster\n"
 		"  --data-dir DIR      keep state in DIR/peer-N (default: /var/lib/jsl "
@@ -34,6 +37,9 @@ static const struct program program = {
 		"  --new-voters        move this voter to a changed list of voters\n"
 		"  --accept-loss       accept that this voter's disk has lost entries\n"
 		"  --restore FILE      fill this voter's directory from a backup; exit\n"
+		"  --enroll TOKEN      use an invitation: write FILE, print the id; "
+		"exit\n"
+		"  --pull-settings ID  copy the shared settings from machine ID; exit\n"
 		"  --check             check that this host can run programs, and exit\n"
 		"  -v, --verbose       write the log to stderr, too\n"
 		"  --version, --help   print the version or this help\n"
@@ -66,6 +72,17 @@ static int check_usage(const struct options *o)
 	return 0;
 }
 
+static int fetch_settings(const struct options *o)
+{
+	if (o->restore != NULL || o->join.n > 0 || o->check || o->config == NULL ||
+	    (o->enroll != NULL ? o->sync != 0 || o->id != 0 : o->id == 0))
+		return options_wrong(&program,
+				     "the forms are --enroll TOKEN --config FILE, "
+				     "and --pull-settings ID --config FILE --id N");
+	return o->enroll != NULL ? peer_enroll(program.name, o)
+				 : peer_pull_settings(program.name, o);
+}
+
 int main(int argc, char **argv)
 {
 	struct join join = {0};
@@ -75,6 +92,8 @@ int main(int argc, char **argv)
 
 	if (r >= 0)
 		return r;
+	if (o.enroll != NULL || o.sync != 0)
+		return fetch_settings(&o);
 	if (o.check && o.restore == NULL)
 		return java_check(&program, &o);
 	r = check_usage(&o);

@@ -37,7 +37,8 @@ dist_docoperations_DATA = \
 	%D%/operations/sizing.md \
 	%D%/operations/snapshots.md \
 	%D%/operations/troubleshooting.md \
-	%D%/operations/upgrading.md
+	%D%/operations/upgrading.md \
+	%D%/operations/written-list.md
 
 docreferencedir = $(docdir)/reference
 dist_docreference_DATA = \
@@ -78,6 +79,7 @@ dist_docprotocols_DATA = \
 	%D%/internals/protocols/grading.md \
 	%D%/internals/protocols/hibernation.md \
 	%D%/internals/protocols/journal.md \
+	%D%/internals/protocols/machines.md \
 	%D%/internals/protocols/membership.md \
 	%D%/internals/protocols/queue.md \
 	%D%/internals/protocols/requests.md \

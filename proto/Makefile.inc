@@ -47,3 +47,11 @@ nodist_%C%_libjsl_volume_proto_la_SOURCES = %D%/volume.pb-c.c %D%/volume.pb-c.h
 BUILT_SOURCES += %D%/volume.pb-c.h
 CLEANFILES += %D%/volume.pb-c.c %D%/volume.pb-c.h
 EXTRA_DIST += %D%/volume.proto
+
+# The messages between a new machine and a member.
+noinst_LTLIBRARIES += %D%/libjsl-enroll-proto.la
+nodist_%C%_libjsl_enroll_proto_la_SOURCES = %D%/enroll.pb-c.c %D%/enroll.pb-c.h
+%C%_libjsl_enroll_proto_la_CFLAGS = $(%C%_libjsl_proto_la_CFLAGS)
+BUILT_SOURCES += %D%/enroll.pb-c.h
+CLEANFILES += %D%/enroll.pb-c.c %D%/enroll.pb-c.h
+EXTRA_DIST += %D%/enroll.proto

@@ -1,5 +1,16 @@
 # jsl-setup and the daily backup, which both need systemd.
-setup_data = %D%/caddy.sh %D%/conf.awk %D%/repositories.sh %D%/settings.sh deploy/Caddyfile
+setup_data = \
+	%D%/alerts.sh \
+	%D%/arguments.sh \
+	%D%/caddy.sh \
+	%D%/conf.awk \
+	%D%/machines.sh \
+	%D%/repositories.sh \
+	%D%/restore.sh \
+	%D%/rotation.sh \
+	%D%/settings.sh \
+	%D%/sharing.sh \
+	deploy/Caddyfile
 setupdir = $(pkgdatadir)/setup
 EXTRA_DIST += %D%/backup.sh %D%/jsl-setup.sh $(setup_data)
 CLEANFILES += %D%/jsl-setup

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
-# jsl-setup: publishes the gateway of this machine behind Caddy; see jsl-setup(8).
+# jsl-setup; see jsl-setup(8). This file publishes the gateway of this machine behind Caddy. The other
+# commands are in the files that it sources.
 #
 # The new configuration is drafted in a temporary directory, so a refusal changes nothing. Caddy's
 # files are installed only after the running gateway has rejected a request without a token.
@@ -16,39 +17,25 @@ caddyfile=/etc/caddy/Caddyfile
 caddy_root=/var/lib/caddy/.local/share/caddy/pki/authorities/local/root.crt
 admin_socket=/var/lib/caddy/admin.sock
 drop_in=/etc/systemd/system/caddy.service.d/50-jsl.conf
+shared=$etc/jsl/shared
+version='@VERSION@'
 wait_s=50
 # shellcheck source=settings.sh
 . "$helpers/settings.sh"
 # shellcheck source=caddy.sh
 . "$helpers/caddy.sh"
-
-# ---- the command line
-
-usage() {
-	cat <<END
-usage: jsl-setup [options] DOMAIN
-
-Publishes this machine's gateway at https://DOMAIN behind Caddy, protects it
-with a generated admin token, and enables a daily backup.
-
-  --functions-domain NAME  serve functions at *.NAME (default: fn.DOMAIN)
-  --functions-cert FILE    use this wildcard certificate for the functions
-  --functions-key FILE     the private key of that certificate
-  --internal-ca            use Caddy's own certificate authority, for a machine
-                           that the internet cannot reach
-  --repository LOCATION    keep the snapshots of volumes in this remote
-                           repository, such as s3:https://HOST/BUCKET
-  --repository-env FILE    its credentials, as lines VAR=VALUE for restic
-  --repository-credentials DIR
-                           files that restic needs, such as .ssh/id_ed25519 and
-                           .ssh/known_hosts for sftp:USER@HOST:/DIR
-  --repository-password FILE
-                           its password (default: a generated one)
-  --version, --help        print the version or this help
-
-Example: sudo jsl-setup jsl.example.org
-END
-}
+# shellcheck source=arguments.sh
+. "$helpers/arguments.sh"
+# shellcheck source=sharing.sh
+. "$helpers/sharing.sh"
+# shellcheck source=machines.sh
+. "$helpers/machines.sh"
+# shellcheck source=rotation.sh
+. "$helpers/rotation.sh"
+# shellcheck source=alerts.sh
+. "$helpers/alerts.sh"
+# shellcheck source=restore.sh
+. "$helpers/restore.sh"
 
 complain() { printf 'jsl-setup: %s\n' "$(printf %s "$*" | tr -c '[:print:]' '?')" >&2; }
 
@@ -62,103 +49,22 @@ wrong_usage() {
 	exit 2
 }
 
-# host_name TEXT: prints a DNS name in lower case and without a final dot.
-host_name() {
-	name=$(printf %s "${1%.}" | tr '[:upper:]\n' '[:lower:]?')
-	rest='([a-z0-9-]{0,61}[a-z0-9])?'
-	if [ ${#name} -gt 250 ] || ! printf %s "$name" | grep -Eqx "([a-z0-9]$rest\.)+[a-z]$rest"; then
-		wrong_usage "'$1' is not a DNS name: give a name such as jsl.example.org," \
-			"in ASCII and without https://, a port or a path"
-	fi
-	echo "$name"
-}
-
-# file_name PATH: prints an absolute path. Links stay, because a renewal may change their targets.
-file_name() {
-	[ -f "$1" ] || wrong_usage "'$1' is not a file: give the path of ${2:-a PEM file}"
-	realpath -s -- "$1"
-}
-
-directory_name() {
-	[ -d "$1" ] || wrong_usage "'$1' is not a directory: give the directory with the files for restic"
-	realpath -- "$1"
-}
-
-# location TEXT: prints a remote location of restic. The error does not repeat it, because it may
-# contain a password.
-location() {
-	case $1 in
-	*[\"\\\$]* | *[![:print:]]*) ;;
-	[a-z]*:?*) printf '%s\n' "$1" && return ;;
-	esac
-	wrong_usage "--repository needs a remote location such as s3:https://HOST/BUCKET or" \
-		"sftp:USER@HOST:/DIR, without quotes, backslashes or dollar signs"
-}
-
-parse_arguments() {
-	domain='' functions_domain='' functions_cert='' functions_key='' internal_ca=''
-	repository='' repository_env='' repository_credentials='' repository_password=''
-	while [ $# -gt 0 ]; do
-		case $1 in
-		-h | --help) usage && exit ;;
-		--version) echo 'jsl-setup @VERSION@' && exit ;;
-		--internal-ca) internal_ca=yes ;;
-		--functions-domain=*) functions_domain=$(host_name "${1#*=}") ;;
-		--functions-domain)
-			shift
-			functions_domain=$(host_name "${1:-}")
-			;;
-		--functions-cert=*) functions_cert=$(file_name "${1#*=}") ;;
-		--functions-cert)
-			shift
-			functions_cert=$(file_name "${1:-}")
-			;;
-		--functions-key=*) functions_key=$(file_name "${1#*=}") ;;
-		--functions-key)
-			shift
-			functions_key=$(file_name "${1:-}")
-			;;
-		--repository=*) repository=$(location "${1#*=}") ;;
-		--repository)
-			shift
-			repository=$(location "${1:-}")
-			;;
-		--repository-env=*) repository_env=$(file_name "${1#*=}" 'the credentials') ;;
-		--repository-env)
-			shift
-			repository_env=$(file_name "${1:-}" 'the credentials')
-			;;
-		--repository-credentials=*) repository_credentials=$(directory_name "${1#*=}") ;;
-		--repository-credentials)
-			shift
-			repository_credentials=$(directory_name "${1:-}")
-			;;
-		--repository-password=*) repository_password=$(file_name "${1#*=}" 'the password') ;;
-		--repository-password)
-			shift
-			repository_password=$(file_name "${1:-}" 'the password')
-			;;
-		-*) wrong_usage "unknown option '$1': see jsl-setup --help" ;;
-		*)
-			[ -z "$domain" ] || wrong_usage "unexpected '$1': give only one DOMAIN"
-			domain=$(host_name "$1")
-			;;
-		esac
-		shift
-	done
-	[ -n "$domain" ] || wrong_usage "DOMAIN is missing, as in: sudo jsl-setup jsl.example.org"
-	[ "${functions_cert:+given}" = "${functions_key:+given}" ] ||
-		wrong_usage "give both --functions-cert and --functions-key, or neither"
-}
-
 # ---- checks
 
 check_installation() {
 	[ "$(id -u)" = 0 ] || fail "this command needs root: run it with sudo"
 	[ -d /run/systemd/system ] || fail "this command needs systemd, which is not running"
-	for program in caddy curl jsl-peer jsl-client; do
-		command -v $program >/dev/null || fail "$program is missing: install that package"
+	require curl jsl-peer jsl-client
+}
+
+require() {
+	for program; do
+		command -v "$program" >/dev/null || fail "$program is missing: install that package"
 	done
+}
+
+check_caddy() {
+	require caddy
 	[ -f $caddyfile ] || fail "$caddyfile is missing: create it, even if it is empty"
 }
 
@@ -171,6 +77,11 @@ control() {
 	return 1
 }
 
+check_machine() {
+	echo "Checking this machine..."
+	control start jsl-peer-check || fail "the check has failed: fix the cause above, and try again"
+}
+
 find_nodes() {
 	peer=$(section_of peer 1)
 	gateway=$(section_of gateway 100)
@@ -179,6 +90,7 @@ find_nodes() {
 			fail "$conf must be in UTF-8 and have the section '$node'"
 	done
 	http=$(setting "$gateway" http)
+	token_file=$(setting "$gateway" token-file)
 	if [ "${http%:*}" != 127.0.0.1 ] || [ -n "$(setting "$gateway" tls-cert)" ]; then
 		fail "Caddy needs plain HTTP on loopback: give '$gateway' in $conf" \
 			'the setting http = "127.0.0.1:8888", and no tls-cert or tls-key'
@@ -224,7 +136,6 @@ draft_conf() {
 	cp "$conf" "$drafts"
 	conf=$drafts/jsl.conf
 	[ -n "$(setting cluster secret-file)" ] || set_setting cluster secret-file "\"$etc/jsl/secret\""
-	token_file=$(setting "$gateway" token-file)
 	: "${token_file:=$etc/jsl/token}"
 	for node in "$peer" "$gateway"; do
 		[ -n "$(setting "$node" token-file)" ] || set_setting "$node" token-file "\"$token_file\""
@@ -319,9 +230,11 @@ install_draft() {
 	echo "Wrote $1."
 }
 
+random_credential() { od -An -v -N32 -w32 -tx1 /dev/urandom | tr -d ' '; }
+
 create_credential() {
 	[ ! -s "$1" ] || return 0
-	od -An -v -N32 -w32 -tx1 /dev/urandom | tr -d ' ' >"$drafts/credential"
+	random_credential >"$drafts/credential"
 	install -o jsl -m 600 "$drafts/credential" "$1"
 	echo "Generated $1."
 }
@@ -356,6 +269,27 @@ wait_until() {
 	done
 }
 
+# Prints the response of this machine's gateway to an administrator's GET of the path.
+get() {
+	first_token "$token_file" | sed 's/^/Authorization: Bearer /' >"$drafts/header"
+	curl -q -sf --noproxy '*' -m 5 -H "@$drafts/header" "http://$http$1"
+}
+
+# Runs jsl-client as an administrator of this machine's gateway.
+client() {
+	JSL_CONFIG_DIR=/dev/null JSL_TOKEN_FILE='' JSL_TOKEN=$(first_token "$token_file") no_proxy='*' \
+		jsl-client --gateway "http://$http" "$@"
+}
+
+restart() {
+	control restart "$1" || fail "$1 does not start: fix the cause above, and try again"
+}
+
+wait_until_ready() {
+	wait_until get /readyz >/dev/null ||
+		fail "the cluster is not ready after $wait_s s: see the logs in /var/log/jsl"
+}
+
 start_nodes() {
 	create_credential "$(setting cluster secret-file)"
 	create_credential "$token_file"
@@ -363,15 +297,12 @@ start_nodes() {
 	install_draft "$etc/jsl/jsl.conf"
 	echo "Restarting jsl..."
 	systemctl stop jsl-gateway
-	for unit in jsl-peer jsl-gateway; do
-		control restart $unit || fail "$unit does not start: fix the cause above, and try again"
-	done
+	restart jsl-peer
+	restart jsl-gateway
 	responds 401 "http://$http/keys" ||
 		fail "the gateway at $http does not require a token, so it was not published:" \
 			"check that the service jsl-gateway runs '$gateway' of $etc/jsl/jsl.conf"
-	first_token "$token_file" | sed 's/^/Authorization: Bearer /' >"$drafts/header"
-	wait_until responds 200 -H "@$drafts/header" "http://$http/readyz" ||
-		fail "the cluster is not ready after $wait_s s: see the logs in /var/log/jsl"
+	wait_until_ready
 	systemctl -q enable --now jsl-peer jsl-gateway jsl-backup.timer
 }
 
@@ -443,25 +374,34 @@ END
 			"create a DNS record for *.$functions_domain"
 }
 
+draft_caddy() {
+	draft_sites
+	draft_caddyfile
+	check_caddyfile
+}
+
+run_publish() {
+	check_caddy
+	check_machine
+	find_nodes
+	choose_names
+	choose_certificate
+	draft_conf
+	draft_caddy
+	draft_repository
+	start_nodes
+	start_caddy
+	wait_for_certificate
+	start_remote_backup
+	share_entry
+	print_next_steps
+}
+
 parse_arguments "$@"
 check_installation
 exec 9>/run/jsl-setup.lock
-flock -n 9 || fail "another jsl-setup is running: wait until it has finished"
+flock -w "${JSL_SETUP_WAIT_S:-0}" 9 || fail "another jsl-setup is running: wait until it has finished"
 drafts=$(mktemp -d)
 trap 'rm -rf "$drafts" $caddyfile.jsl-check' EXIT
 trap 'exit 1' HUP INT TERM
-
-echo "Checking this machine..."
-control start jsl-peer-check || fail "the check has failed: fix the cause above, and try again"
-find_nodes
-choose_names
-choose_certificate
-draft_conf
-draft_sites
-draft_caddyfile
-check_caddyfile
-draft_repository
-start_nodes
-start_caddy
-wait_for_certificate
-print_next_steps
+"run_$command"

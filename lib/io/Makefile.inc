@@ -32,3 +32,18 @@ writerdir = $(pkglibdir)
 writer_PROGRAMS = %D%/jsl-writer
 %C%_jsl_writer_SOURCES = %D%/writer/jsl-writer.c %D%/file.c %D%/writer_proto.h
 %C%_jsl_writer_LDADD =
+
+# For the enrollment port of jsl-peer. libjsl.so hides these functions, so the peer gets a copy.
+noinst_LTLIBRARIES += %D%/libjsl-links.la
+%C%_libjsl_links_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(CRYPTO_CFLAGS)
+%C%_libjsl_links_la_SOURCES = \
+	%D%/framing.c \
+	%D%/hash.c \
+	%D%/link.c \
+	%D%/listener.c \
+	%D%/random.c \
+	%D%/sock.c \
+	%D%/timer.c \
+	%D%/tls.c \
+	%D%/udp.c \
+	%D%/watch.c

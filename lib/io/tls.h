@@ -16,7 +16,7 @@
 
 struct jsl_io_tls;
 
-#define JSL_IO_TLS_KEYS_MAX 4
+#define JSL_IO_TLS_KEYS_MAX 32
 #define JSL_IO_TLS_KEY_LEN  32 /* bytes */
 #define JSL_IO_TLS_NAME_LEN 8
 

@@ -11,6 +11,7 @@
 #include "gossip/gossip_int.h"
 #include "base/clock.h"
 #include "node/node_int.h"
+#include "protocol/echo.h"
 
 void jsl_node__datagram_send(struct jsl_node *n, const struct jsl_addr *to,
 			     struct jsl_wire_datagram *d)
@@ -134,6 +135,11 @@ void jsl_node__datagram_receive(void *arg, const struct jsl_addr *from, const vo
 	int r;
 
 	n->stats.datagrams_in++;
+	if (jsl_echo_is(JSL_ECHO_REQUEST, data, len)) {
+		n->stats.datagrams_out++;
+		jsl_io_udp_send(n->udp, from, JSL_ECHO_REPLY, JSL_ECHO_LEN);
+		return;
+	}
 	r = n->seal != NULL ? open_sealed(n, from, data, len, &d)
 			    : jsl_wire_datagram_decode(data, len, n->tag, &d);
 	if (r == 0)

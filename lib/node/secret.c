@@ -12,7 +12,7 @@
 #include "io/random.h"
 #include "node/node_int.h"
 
-_Static_assert(JSL_IO_TLS_KEYS_MAX == JSL_NODE_SECRETS_MAX &&
+_Static_assert(JSL_IO_TLS_KEYS_MAX >= JSL_NODE_SECRETS_MAX &&
 		       JSL_IO_TLS_KEY_LEN == JSL_WIRE_KEY_LEN &&
 		       JSL_IO_TLS_NAME_LEN == JSL_WIRE_NAME_LEN,
 	       "a key for each secret");

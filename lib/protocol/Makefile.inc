@@ -1,5 +1,6 @@
 lib_libjsl_internal_la_SOURCES += \
 	%D%/advice.h \
+	%D%/echo.h \
 	%D%/op.h \
 	%D%/pending.c %D%/pending.h \
 	%D%/reconfig.h \

@@ -56,7 +56,7 @@ prepare_for_pages() {
 	echo 'APT::Get::Assume-Yes "true"; quiet "2";' >"$tree/etc/apt/apt.conf.d/unattended"
 	enter net bash -ec 'apt-get update
 		apt-get --no-install-recommends install dbus iproute2 sudo
-		apt-get --download-only install caddy /srv/debs/{jsl-*,libjsl0,libjsl-runner}_*.deb' \
+		apt-get --download-only install apprise caddy /srv/debs/{jsl-*,libjsl0,libjsl-runner}_*.deb' \
 		>"$tmp/log" 2>&1 || {
 		tail "$tmp/log"
 		exit 1

@@ -11,8 +11,9 @@
 #  - So does a cluster of three machines under load (rolling.sh).
 #  - An upgrade that fails on a full disk can be completed.
 #  - The commands of doc/operations/production.md work (production.sh).
+#  - So do the commands of doc/operations/cluster.md, on three machines (machines.sh).
 #  - New machines restore the volume of a lost one (disaster.sh).
-#  - Restarts and upgrades of that machine fail no short request (restarts.sh).
+#  - Restarts and upgrades of one machine fail no short request (restarts.sh).
 #
 # After a purge nothing is left of the packages. The script needs root and the network. --tree keeps
 # the tree with the dependencies in DIR, and uses it the next time. --attack also sends the hostile
@@ -154,6 +155,8 @@ say "One production machine"
 "$here/production.sh" "$tree" "$tree/root/jsl/debs"
 say "The loss of that machine"
 "$here/disaster.sh" "$tree" "$tree/root/jsl/debs"
+say "Three machines"
+"$here/machines.sh" "$tree" "$tree/root/jsl/debs"
 say "Restarts of one machine under load"
 "$here/restarts.sh" "$tree" "$tree/root/jsl/debs"
 say "The packages pass on $suite"

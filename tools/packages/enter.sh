@@ -7,7 +7,7 @@
 #	root	enters by pivot_root. There the kernel grants user namespaces.
 #	net	like root, with the network of this machine. All others have only a loopback.
 #	boot	like root, for a command that is an init. It gets its own control group of
-#		version 2.
+#		version 2, and the network of the process $JSL_TREE_NETWORK if that is set.
 set -eu
 
 kind=$1 tree=$2
@@ -22,6 +22,7 @@ if [ "${JSL_ENTERED:-}" != yes ]; then
 	net) own= ;;
 	boot)
 		own='--net --cgroup'
+		[ -z "${JSL_TREE_NETWORK:-}" ] || own=--cgroup
 		cgroup=$(awk '$3 == "cgroup2" { print $2; exit }' /proc/mounts)
 		[ -n "$cgroup" ] || { echo "$0: no cgroup2 is mounted here"; exit 1; }
 		cgroup=$cgroup/jsl-tree-$$
@@ -34,8 +35,9 @@ if [ "${JSL_ENTERED:-}" != yes ]; then
 		JSL_ENTERED=yes
 		export JSL_ENTERED
 		# shellcheck disable=SC2086
-		exec timeout -k 5 600 unshare --mount --pid --fork --kill-child --ipc --uts $own \
-			sh "$0" "$kind" "$tree" "$@"
+		exec timeout -k 5 "${JSL_TREE_SECONDS:-600}" \
+			${JSL_TREE_NETWORK:+nsenter -t $JSL_TREE_NETWORK --net} \
+			unshare --mount --pid --fork --kill-child --ipc --uts $own sh "$0" "$kind" "$tree" "$@"
 	) || rc=$?
 	[ -z "$cgroup" ] || find "$cgroup" -depth -type d -exec rmdir {} + || true
 	exit $rc

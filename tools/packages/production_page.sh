@@ -158,38 +158,6 @@ backup_restores_a_new_installation() {
 	echo 'jsl-client keys' | as_user $project
 }
 
-# Two more peers in this tree stand for the new machines. tests/integration/recipes tests the steps
-# that prepare such a machine.
-cluster_grows_to_three_voters() {
-	blocks conf 'Grow to three machines' >$conf
-	blocks conf 'Allow a database and more memory' >>$conf
-	for id in 1 2 3; do
-		ip address add 10.0.0.1$id/32 dev lo
-	done
-	for id in 2 3; do
-		systemctl cat jsl-peer | sed "s/\$JSL_PEER_ARGS/--id $id/" >/run/systemd/system/peer$id.service
-	done
-	{
-		echo 'set +o pipefail; export JSL_GATEWAY=http://127.0.0.1:8888 JSL_TOKEN_FILE=/etc/jsl/token'
-		blocks sh 'Conventions for the recipes' cluster.md
-		blocks sh 'Grow from one voter' cluster.md | sed 's/enable --now jsl-peer/start peer2 peer3/'
-	} | as_user $project
-	systemctl stop jsl-peer
-	application_works
-	echo 'jsl-client keys' | as_user $project
-	systemctl start jsl-backup
-}
-
-another_machine_takes_over() {
-	grep '^ *gateway 101 ' $here/production.md >>$conf
-	echo 'JSL_GATEWAY_ARGS="--id 101"' >/etc/default/jsl-gateway
-	echo 'JSL_PEER_ARGS="--id 2"' >/etc/default/jsl-peer
-	systemctl stop jsl-gateway peer2
-	jsl-setup $domain
-	application_works
-	echo 'jsl-client lead 3' | as_user $project
-}
-
 first_boot() {
 	add_user
 	install -d -o ada $project
@@ -202,8 +170,7 @@ second_boot() {
 		new_domain_keeps_own_sites backups_are_private_and_bounded \
 		failed_backup_deletes_nothing purge_unpublishes_the_gateway \
 		gateway_without_token_is_not_published busy_port_is_reported \
-		backup_restores_a_new_installation cluster_grows_to_three_voters \
-		another_machine_takes_over
+		backup_restores_a_new_installation
 }
 
 "$1"

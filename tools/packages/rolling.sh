@@ -14,64 +14,16 @@ original=${1:?usage: rolling.sh TREE}
 [ "${JSL_PRIVATE_NETWORK:-}" = yes ] || JSL_PRIVATE_NETWORK=yes exec unshare --net "$0" "$@"
 
 here=$(cd "$(dirname "$0")" && pwd)
-machines=$(mktemp -d "${TMPDIR:-/var/tmp}/jsl-rolling.XXXXXX")
 VOTERS='1 2 3'
 CLIENT=4
-inits=() # the pid of each machine's systemd
-
-cleanup() {
-	local rc=$? n
-	for n in "${!inits[@]}"; do
-		[ $rc = 0 ] || on "$n" journalctl --no-pager -n 30 -u 'jsl-*' || :
-		kill -KILL "${inits[n]}" || :
-	done
-	wait
-	rm -rf --one-file-system "$machines"
-}
-trap cleanup EXIT
-trap 'exit 1' HUP INT TERM
-
-fail() {
-	echo "FAILED: $*"
-	exit 1
-}
-
-# wait_for WHAT COMMAND...
-wait_for() {
-	local end=$((SECONDS + 120))
-	until "${@:2}" >"$machines/last" 2>&1; do
-		[ $SECONDS -lt $end ] || fail "timeout while waiting for $1: $(cat "$machines/last")"
-		sleep 0.5
-	done
-}
-
-# on N COMMAND...: runs the command on machine N.
-on() {
-	nsenter -t "${inits[$1]}" --mount --pid --net --ipc --uts env -i HOME=/root LC_ALL=C.UTF-8 \
-		PATH=/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive "${@:2}"
-}
+# shellcheck source=network.sh
+. "$here/network.sh"
 
 client() { on $CLIENT /root/jsl/rolling_client.sh "$@"; }
 
-# has_booted N: also notes the machine in inits.
-has_booted() {
-	local pid
-	for pid in $(pgrep -x systemd); do
-		[ ! "/proc/$pid/root" -ef "$machines/$1/tree" ] || inits[$1]=$pid
-	done
-	[ -n "${inits[$1]:-}" ] && on "$1" systemctl is-active multi-user.target
-}
-
-# start N: boots machine N with the address 10.0.0.1N, and installs the previous version.
+# start N: boots the machine, and installs the previous version.
 start() {
-	local tmp=$machines/$1 tree=$machines/$1/tree
-	# shellcheck source=boot.sh
-	. "$here/boot.sh"
-	boot /bin/sleep infinity &
-	wait_for "machine $1" has_booted "$1"
-	ip link add "machine$1" master switch up type veth peer name eth0 netns "${inits[$1]}"
-	nsenter -t "${inits[$1]}" --net ip address add "10.0.0.1$1/24" dev eth0
-	nsenter -t "${inits[$1]}" --net ip link set eth0 up
+	switch_on "$1"
 	on "$1" /root/jsl/in_tree.sh install old
 }
 
@@ -147,7 +99,6 @@ for n in $VOTERS $CLIENT; do
 done
 cp "$here/rolling_client.sh" "$machines/$CLIENT/tree/root/jsl"
 sync -f "$machines" # otherwise the copies delay the voters' writes
-ip link add switch up type bridge
 for n in $VOTERS $CLIENT; do start "$n"; done
 for n in $VOTERS; do join_cluster "$n"; done
 client use 10.0.0.11

@@ -24,7 +24,7 @@ use() {
 
 jsl() { timeout 120 jsl-client -g "$(cat gateway)" "$@"; }
 
-# The condition of wait_until_healthy in doc/operations/cluster.md.
+# The condition of wait_until_healthy in doc/operations/written-list.md.
 is_healthy() {
 	local report
 	report=$(jsl health 2>&1) || :

@@ -41,8 +41,8 @@ lib/app/transfer/core | base store/model                           | pure
 lib/app/transfer     | base files disk transfer                    | libc event openssl
 lib/app/sheet        | base text                                   | libc openssl
 lib/app/http         | base text                                   | libc event openssl
-lib/app/daemon       | base text spec protocol files store http    | libc event
-lib/app/peer         | base text spec files store functions volumes disk logs transfer http daemon | libc event protobuf openssl
+lib/app/daemon       | base text spec protocol files store functions/model http | libc event
+lib/app/peer         | base text spec protocol io files store functions volumes disk logs transfer http daemon | libc event protobuf openssl
 lib/app/gateway/history | base                                     | pure
 lib/app/gateway      | base text spec store functions disk logs transfer sheet http daemon peer gateway | libc event jansson openssl unistring zlib
 lib/app/client       | base text spec store/backup sheet           | libc jansson curl openssl zlib zstd
@@ -56,7 +56,7 @@ cat >"$tmp/order" <<'ORDER'
 lib/app/store     | model client state objects leader api
 lib/runner        | box twin pager sandbox network host files jvm cds pool result job grading instance volume/helper volume
 lib/app/functions | model router pool pool/state pool/dispatch pool/release pool/eviction pool/start pool/control
-lib/app/peer      | files volumes host restore openssl
+lib/app/peer      | files volumes host machines restore openssl
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions volumes admin aws piston web
 lib/app/client    | base cli login api input project output grading init attack mcp commands
 ORDER

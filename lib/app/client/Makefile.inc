@@ -13,6 +13,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/api/functions.c %D%/api/functions.h \
 	%D%/api/http.c %D%/api/http.h \
 	%D%/api/keys.c %D%/api/keys.h \
+	%D%/api/machines.c %D%/api/machines.h \
 	%D%/api/request.c %D%/api/request.h \
 	%D%/api/upload.c %D%/api/upload.h \
 	%D%/api/volumes.c %D%/api/volumes.h \
@@ -41,10 +42,12 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/health.c %D%/commands/health.h \
 	%D%/commands/init.c \
 	%D%/commands/instances.c \
+	%D%/commands/invite.c \
 	%D%/commands/jobs.c \
 	%D%/commands/keys.c \
 	%D%/commands/login.c \
 	%D%/commands/logs.c \
+	%D%/commands/machines.c \
 	%D%/commands/password.c \
 	%D%/commands/run.c \
 	%D%/commands/settings.c \

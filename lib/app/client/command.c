@@ -358,6 +358,27 @@ static const struct command {
 	 "starts this command gets the tool run_java. The options apply to each call.",
 	 .topic = RUN, .summary = "Let an AI agent run Java (Model Context Protocol)",
 	 .example = "mcp --wall-ms 10000"},
+	{"machines", client_machines, 0, 0, 0, READS,
+	 "", "machines takes no arguments; machine ID ACTION changes one",
+	 "List the machines, with their roles, version, memory, functions and volumes.",
+	 .topic = OPERATE, .summary = "List the machines",
+	 .example = "machines --json"},
+	{"machine", client_machine, 2, 2, 0, CLIENT_RETRY | CLIENT_YES | CLIENT_LOST,
+	 " ID ACTION", "machine takes an ID and an action, as in: machine 2 drain",
+	 "Apply an ACTION to the machine ID, and wait until it is complete:\n"
+	 "  drain   Move its functions, its volumes and the leadership to other machines.\n"
+	 "          It stays drained until you resume it, also after a reboot.\n"
+	 "  resume  Let it take work again. Its former volumes stay where they are.\n"
+	 "  remove  Drain it, and take it out of the cluster for good.\n"
+	 "remove asks first. In a script, it needs --yes.",
+	 .topic = OPERATE, .summary = "Drain, resume or remove a machine",
+	 .example = "machine 2 drain\nmachine 3 remove --lost"},
+	{"invite", client_invite, 0, 2, 0, READS,
+	 " [list | revoke ID]", "must be invite, invite list, or invite revoke ID",
+	 "Print a token with which one new machine can join within an hour, by means of\n"
+	 "jsl-setup --join or jsl-peer --enroll. Or list or revoke the invitations.",
+	 .topic = OPERATE, .summary = "Invite a new machine",
+	 .example = "invite\ninvite revoke 3f9c21ab"},
 	{"status", client_status, 0, 0, 0, CLIENT_JSON,
 	 "", "status takes no arguments",
 	 "Print the leader and the live nodes. Administrators also get the problems of\n"

@@ -12,10 +12,13 @@ noinst_LTLIBRARIES += %D%/libjsl-daemon.la
 	%D%/conf_file.c \
 	%D%/conf_int.h \
 	%D%/conf_keys.c \
+	%D%/conf_list.c \
 	%D%/conf_parse.c \
 	%D%/daemon.c %D%/daemon.h \
 	%D%/health.c %D%/health.h \
+	%D%/invitation.c %D%/invitation.h \
 	%D%/logfile.c %D%/logfile.h \
+	%D%/members.c %D%/members.h \
 	%D%/metrics.c %D%/metrics.h \
 	%D%/monitoring.c %D%/monitoring.h \
 	%D%/notify.c %D%/notify.h \

@@ -264,6 +264,23 @@ static bool on_one_machine(const struct jsl_conf_node *a, const struct jsl_conf_
 	       memcmp(a->addr.ip, b->addr.ip, sizeof(a->addr.ip)) == 0;
 }
 
+const struct jsl_conf_node *jsl_conf_neighbour(const struct jsl_conf *conf,
+					       const struct jsl_conf_node *node,
+					       bool is_gateway)
+{
+	const struct jsl_conf_node *others = is_gateway ? conf->peers : conf->gateways;
+	const struct jsl_conf_node *found = NULL;
+
+	for (size_t i = 0; i < (is_gateway ? conf->n_peers : conf->n_gateways); i++) {
+		if (!on_one_machine(node, &others[i]))
+			continue;
+		if (found != NULL)
+			return NULL;
+		found = &others[i];
+	}
+	return found;
+}
+
 static int check_pair(struct jsl_conf *conf, size_t i, size_t j,
 		      const struct jsl_conf__items *items, struct jsl_conf__error *err)
 {
@@ -375,10 +392,10 @@ static int check_nodes(struct jsl_conf *conf, const struct jsl_conf__items *item
 					      "= false to the others",
 					      JSL_ELECTION_VOTERS_MAX);
 	}
-	return voters > 0 ? 0
-			  : jsl_conf__fail(err, 1,
-					   "there is no peer with a vote: add a section "
-					   "'peer 1 {'");
+	if (voters > 0 || conf->cluster.join.n > 0)
+		return 0;
+	return jsl_conf__fail(err, 1,
+			      "there is no peer with a vote: add a section 'peer 1 {'");
 }
 
 static int check_jdks(const struct jsl_conf *conf, const struct jsl_conf__items *items,
@@ -516,6 +533,9 @@ static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
 	if (n_nodes(conf) > JSL_NODE_PEERS_MAX)
 		return jsl_conf__fail(err, 1, "more than %d peers and gateways",
 				      JSL_NODE_PEERS_MAX);
+	if (conf->cluster.join.n > 0 && conf->cluster.secret_file == NULL)
+		return jsl_conf__fail(err, key_line(items, "cluster", "", "join", 1),
+				      "join: add a secret-file to the section cluster");
 	if (check_election(conf, items, err) < 0)
 		return -EINVAL;
 	if (conf->gossip.probe_timeout_ms >= conf->gossip.probe_interval_ms)
@@ -696,6 +716,7 @@ void jsl_conf_free(struct jsl_conf *conf)
 	free(conf->volumes.restic);
 	free(conf->cluster.name);
 	free(conf->cluster.secret_file);
+	free(conf->cluster.join.items);
 	if (conf->items != NULL)
 		jsl_conf__items_deinit(conf->items);
 	free(conf->items);

@@ -67,6 +67,8 @@ struct jsl_conf {
 		char *name;
 		char *secret_file; /* NULL: none */
 		bool bootstrap;
+		struct jsl_conf_list
+			join; /* if not empty, the file has only this machine */
 	} cluster;
 	struct jsl_conf_node *peers;
 	size_t n_peers;
@@ -163,6 +165,25 @@ struct jsl_conf *jsl_conf_new(void);
 int jsl_conf_apply(struct jsl_conf *conf, const char *const *settings, size_t n,
 		   char *errmsg, size_t errmsg_size);
 
+/** Takes a setting (borrowed) in that form. Any other result than 0 ends the listing. */
+typedef int (*jsl_conf_setting_fn)(void *arg, const char *setting);
+
+/**
+ * List what the file of @conf says, with values in the syntax of the file. A SECTION
+ * includes its id, as in "peer 2.vote=no". Returns 0, -ENOMEM, or the result of @fn.
+ */
+int jsl_conf_each(const struct jsl_conf *conf, jsl_conf_setting_fn fn, void *arg);
+
+/**
+ * Write such settings as a file. The last value of a key counts. *@ret_text is given,
+ * also on error. Returns 0 or -ENOMEM.
+ */
+int jsl_conf_render(const char *const *settings, size_t n, char **ret_text,
+		    size_t *ret_len);
+
+/** @text in quotes (given), or NULL without memory. */
+char *jsl_conf_quote(const char *text);
+
 /** @key (borrowed) is like "runner { slots }" or "peer 2 { vote }". */
 typedef void (*jsl_conf_change_fn)(void *arg, const char *key);
 
@@ -181,6 +202,12 @@ int jsl_conf_set_nodes_aside(struct jsl_conf *conf);
 
 /** The node @i of all peers and gateways, peers first. */
 struct jsl_conf_node *jsl_conf_node_at(const struct jsl_conf *conf, size_t i);
+
+/** The peer on the machine of the gateway @node, or vice versa; NULL unless there is one.
+ */
+const struct jsl_conf_node *jsl_conf_neighbour(const struct jsl_conf *conf,
+					       const struct jsl_conf_node *node,
+					       bool is_gateway);
 
 /**
  * Find the peer @id, or with @gateway the gateway @id. *@ret_node is borrowed.

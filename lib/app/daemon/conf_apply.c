@@ -80,7 +80,8 @@ static void write_key(FILE *out, const char *key)
 	const char *value = strchr(key, '=') + 1;
 	const char *quote = value[0] == '{' || value[0] == '"' ? "" : "\"";
 
-	fprintf(out, "%.*s%s%s%s\n", (int)(value - key), key, quote, value, quote);
+	fprintf(out, "\t%.*s = %s%s%s\n", (int)(value - key) - 1, key, quote, value,
+		quote);
 }
 
 /* Writes the section that the first @len bytes of @prefix name. The last value counts. */
@@ -98,7 +99,7 @@ static void write_section(FILE *out, const struct settings *all, const char *pre
 			write_key(out, setting + len);
 		} else if (own_len > len && len < strlen(JDK_PREFIX) &&
 			   is_last_of_jdk(all, i)) {
-			fprintf(out, "jdk \"%.*s\"",
+			fprintf(out, "\tjdk \"%.*s\"",
 				(int)(own_len - strlen(JDK_PREFIX) - 1),
 				setting + strlen(JDK_PREFIX));
 			write_section(out, all, setting, own_len);
@@ -107,9 +108,10 @@ static void write_section(FILE *out, const struct settings *all, const char *pre
 	fputs("}\n", out);
 }
 
-/* *@ret_text is given, also on error. Returns 0 or -ENOMEM. */
-static int write_text(const struct settings *all, char **ret_text, size_t *ret_len)
+int jsl_conf_render(const char *const *settings, size_t n, char **ret_text,
+		    size_t *ret_len)
 {
+	const struct settings *all = &(struct settings){settings, n};
 	FILE *out = open_memstream(ret_text, ret_len);
 
 	if (out == NULL)
@@ -142,7 +144,7 @@ int jsl_conf_apply(struct jsl_conf *conf, const char *const *settings, size_t n,
 	for (size_t i = 0; r == 0 && i < n; i++)
 		r = check_form(settings[i], &err);
 	if (r == 0)
-		r = write_text(&(struct settings){settings, n}, &text, &len);
+		r = jsl_conf_render(settings, n, &text, &len);
 	if (r == 0)
 		r = jsl_conf__parse(text, len, &items, &err);
 	if (r == 0)

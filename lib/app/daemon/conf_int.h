@@ -10,6 +10,7 @@
  *	conf_keys.c   the table of keys, with the types and ranges of their values
  *	conf.c        from the items to the struct, and the checks over the whole
  *	conf_apply.c  from the settings of a command line to a text
+ *	conf_list.c   from the items to such settings
  *	conf_compare.c  from the items of two files to their differences
  */
 

@@ -86,6 +86,8 @@ static const struct jsl_conf__word cgroup_words[] = {
 	{0},
 };
 
+static const char *check_member(const char *text);
+
 #define OBJ struct jsl_conf_node
 static const struct jsl_conf__key peer_keys[] = {
 	HOST("address"),
@@ -131,6 +133,7 @@ static const struct jsl_conf__key cluster_keys[] = {
 	STR("name", cluster.name, 64, "jsl"),
 	STR("secret-file", cluster.secret_file, PATH_BYTES, NULL),
 	BOOL("bootstrap", cluster.bootstrap, 1),
+	LIST("join", cluster.join, JSL_NODE_JOIN_MAX, check_member),
 	{0},
 };
 /* The returned string and the written output must fit into one result, together with its
@@ -371,6 +374,16 @@ static uint16_t port_of_name(const char *text)
 		return 0;
 	snprintf(any, sizeof(any), "0.0.0.0%s", text + len);
 	return jsl_addr_parse(&port, any) == 0 ? port.port : 0;
+}
+
+static const char *check_member(const char *text)
+{
+	struct jsl_addr addr;
+
+	if (jsl_addr_parse(&addr, text) < 0)
+		addr.port = port_of_name(text);
+	return addr.port != 0 ? NULL
+			      : "must be the address of a peer, as in 10.0.0.11:8010";
 }
 
 static int set_host(const struct jsl_conf__key *key, void *object, const char *text,

@@ -24,7 +24,9 @@
 #include <jsl/err.h>
 
 #include "app/daemon/daemon.h"
+#include "app/daemon/members.h"
 #include "app/daemon/notify.h"
+#include "base/log.h"
 #include "base/utf8.h"
 
 #define MESSAGE_MAX  (2 * DAEMON_PATH_MAX)
@@ -279,14 +281,55 @@ int daemon_init(struct daemon *d)
 	return 0;
 }
 
-static int list_nodes(struct daemon *d)
+/* A seed without memory is left out. */
+static void add_seed(struct daemon *d, const char *text)
 {
-	d->peers = daemon_peers(d->conf, &d->n_peers);
-	d->names = calloc(d->n_peers + 1, sizeof(*d->names));
+	for (size_t i = 0; i < d->n_seeds; i++)
+		if (strcmp(d->seeds[i], text) == 0)
+			return;
+	if (d->n_seeds < JSL_NODE_JOIN_MAX &&
+	    (d->seeds[d->n_seeds] = strdup(text)) != NULL)
+		d->n_seeds++;
+}
+
+static void add_member(void *arg, uint64_t id, const struct jsl_addr *addr)
+{
+	struct daemon *d = arg;
+	char text[JSL_ADDR_STR_MAX];
+
+	if (id != d->options->id)
+		add_seed(d, jsl_addr_str(addr, text));
+}
+
+/*
+ * With cluster { join }, gossip supplies the addresses of the other nodes, so a node can
+ * change its address without a restart of the others. A peer still needs its list 0.
+ */
+static int list_nodes(struct daemon *d, const struct jsl_conf_node *self, bool gateway)
+{
+	const struct jsl_conf_list *join = &d->conf->cluster.join;
+	char own[JSL_ADDR_STR_MAX];
+	size_t n;
+
+	d->peers = daemon_peers(d->conf, &n);
+	d->names = calloc(n + 1, sizeof(*d->names));
 	if (d->peers == NULL || d->names == NULL)
 		return daemon_fail_start(d->program, -ENOMEM, "out of memory");
-	for (size_t i = 0; i < d->n_peers; i++)
-		d->names[i] = jsl_conf_node_at(d->conf, i)->name;
+	for (size_t i = 0; i < n; i++) {
+		const struct jsl_conf_node *node = jsl_conf_node_at(d->conf, i);
+
+		if (join->n == 0 || node == self || (node->vote && !gateway)) {
+			d->peers[d->n_peers] = d->peers[i];
+			d->names[d->n_peers++] = node->name;
+		} else if (node->name != NULL) {
+			add_seed(d, node->name);
+		} else {
+			add_member(d, node->id, &node->addr);
+		}
+	}
+	for (size_t i = 0; i < join->n; i++)
+		if (strcmp(join->items[i], jsl_addr_str(&self->addr, own)) != 0)
+			add_seed(d, join->items[i]);
 	return 0;
 }
 
@@ -305,11 +348,12 @@ int daemon_init_configured(struct daemon *d, struct daemon_node *n, bool gateway
 		return daemon_fail_start(d->program, r, "%s", errmsg);
 	r = daemon_init(d);
 	if (r == 0)
-		r = list_nodes(d);
+		r = list_nodes(d, self, gateway);
 	if (r == 0)
 		r = daemon_paths(&d->paths, d->program, d->options);
 	if (r != 0)
 		return r;
+	jsl_members_each(d->paths.data, self->id, add_member, d);
 	return daemon_node_init(n, d, gateway, self, d->paths.log);
 }
 
@@ -327,6 +371,8 @@ void daemon_deinit(struct daemon *d)
 	jsl_conf_secrets_deinit(&d->secrets);
 	free(d->peers);
 	free(d->names);
+	for (size_t i = 0; i < d->n_seeds; i++)
+		free(d->seeds[i]);
 }
 
 int daemon_run(struct daemon *d)
@@ -554,6 +600,8 @@ void daemon_node_opts(struct daemon_node *n, struct jsl_node_opts *ret_opts)
 	ret_opts->peers = n->daemon->peers;
 	ret_opts->n_peers = n->daemon->n_peers;
 	ret_opts->peer_names = n->daemon->names;
+	ret_opts->join_names = (const char *const *)n->daemon->seeds;
+	ret_opts->n_join = n->daemon->n_seeds;
 	if (self->listen.port != 0)
 		ret_opts->listen = &self->listen;
 	ret_opts->secrets = n->daemon->secrets.items;
@@ -565,6 +613,26 @@ void daemon_announce(struct daemon_node *n, struct jsl_addr http)
 {
 	/* It cannot fail: the address has a port, and the node has room for it. */
 	(void)jsl_node_announce(n->node, &http);
+}
+
+static void save_members(void *arg)
+{
+	struct daemon_node *n = arg;
+	int r = jsl_members_save(n->daemon->paths.data, n->self->id,
+				 jsl_catalog_machines(n->catalog));
+
+	if (r < 0)
+		jsl_log_write(&n->log, JSL_LOG_WARN, "node",
+			      "cannot save the addresses of the machines in %s: %s",
+			      n->daemon->paths.data, strerror(-r));
+}
+
+void daemon_remember_members(struct daemon_node *n, struct jsl_catalog *catalog)
+{
+	n->catalog = catalog;
+	n->observer =
+		(struct jsl_catalog_observer){.on_machines = save_members, .arg = n};
+	jsl_catalog_observe(catalog, &n->observer);
 }
 
 struct jsl_node_peer *daemon_peers(const struct jsl_conf *conf, size_t *ret_n)

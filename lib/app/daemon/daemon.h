@@ -14,6 +14,7 @@
 #include "app/daemon/options.h"
 #include "app/daemon/conf.h"
 #include "app/daemon/logfile.h"
+#include "app/store/client/catalog.h"
 
 /* The journal's state_max_mb. It is twice the highest journal-mb, so that only journal-mb
  * limits the store, also if the voters have different values. */
@@ -47,7 +48,9 @@ struct daemon {
 	struct daemon_node *nodes;   /* SIGHUP reopens their logs */
 	struct jsl_node_peer *peers; /* the configured nodes */
 	size_t n_peers;
-	const char **names;		 /* of those nodes; NULL: by address */
+	const char **names;		/* of those nodes; NULL: by address */
+	char *seeds[JSL_NODE_JOIN_MAX]; /* further addresses of members (M1) */
+	size_t n_seeds;
 	struct jsl_conf_secrets secrets; /* wiped when the loop starts */
 };
 
@@ -62,6 +65,8 @@ struct daemon_node {
 	struct jsl_log log; /* for the library */
 	bool left;
 	struct jsl_node *node; /* gets new secrets after SIGHUP; NULL before it exists */
+	const struct jsl_catalog *catalog; /* see daemon_remember_members() */
+	struct jsl_catalog_observer observer;
 	/* The leader or a member changed, SIGHUP came, the node has left. Each may be
 	 * NULL. */
 	void (*on_change)(struct daemon_node *n);
@@ -124,6 +129,9 @@ void daemon_node_opts(struct daemon_node *n, struct jsl_node_opts *ret_opts);
 
 /** Announce the HTTP address of @n, so that no function reaches it (W12). */
 void daemon_announce(struct daemon_node *n, struct jsl_addr http);
+
+/** Keep the addresses of the machines in @catalog for the next start of @n (M1). */
+void daemon_remember_members(struct daemon_node *n, struct jsl_catalog *catalog);
 
 /** The configured nodes, for jsl_node_opts. Returns an array of *@ret_n (given), or NULL.
  */

@@ -10,6 +10,7 @@
 #include <jsl/voters.h>
 
 #include "app/daemon/health.h"
+#include "app/store/client/catalog.h"
 #include "base/clock.h"
 
 struct jsl_health {
@@ -57,6 +58,8 @@ static void list_voters(struct jsl_health *h, uint64_t now_ms)
 	struct syncing now = {0};
 
 	f->n_voters = h->source.voters(h->source.arg, ids);
+	if (f->n_voters == 0)
+		f->n_voters = jsl_machines_voters(f->machines, ids);
 	for (size_t i = 0; i < f->n_voters; i++) {
 		const struct jsl_node_info *node = jsl_health_node(f, ids[i]);
 
@@ -82,6 +85,8 @@ const struct jsl_health_facts *jsl_health_look_at(struct jsl_health *h, uint64_t
 	h->facts.files = h->facts.leader != 0 && h->source.files != NULL
 				 ? *h->source.files
 				 : (struct jsl_files_health){0};
+	if (h->source.catalog != NULL)
+		h->facts.machines = jsl_catalog_machines(h->source.catalog);
 	list_voters(h, now_ms);
 	return &h->facts;
 }

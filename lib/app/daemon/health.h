@@ -10,6 +10,7 @@
 #include "app/daemon/problems.h"
 
 struct event_base;
+struct jsl_catalog;
 struct jsl_health;
 
 /** The functions of a node; see jsl/node.h and jsl/voters.h. Tests replace them. */
@@ -20,6 +21,7 @@ struct jsl_health_source {
 	size_t (*voters)(void *arg, uint64_t *ret_ids);
 	uint64_t (*lease_ms)(void *arg);
 	const struct jsl_files_health *files; /* borrowed; NULL: there are none */
+	const struct jsl_catalog *catalog; /* borrowed, for its machines; may be NULL */
 };
 
 /** The source for @node, which is borrowed while the result is used. */

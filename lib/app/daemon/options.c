@@ -32,10 +32,10 @@ static const struct row {
 	const char *name;
 	unsigned programs;
 	enum kind kind;
-	size_t offset; /* of a FLAG, TEXT, DIRECTORY or LIST in struct options */
+	size_t offset; /* of its value in struct options */
 } rows[] = {
 	{"config", BOTH, TEXT, IN(config)},
-	{"id", BOTH, ID, 0},
+	{"id", BOTH, ID, IN(id)},
 	{"data-dir", BOTH, DIRECTORY, IN(data_dir)},
 	{"log-dir", BOTH, DIRECTORY, IN(log_dir)},
 	{"check", PROGRAM_PEER, FLAG, IN(check)},
@@ -51,6 +51,8 @@ static const struct row {
 	{"new-voters", PROGRAM_PEER, FLAG, IN(new_voters)},
 	{"accept-loss", PROGRAM_PEER, FLAG, IN(accept_loss)},
 	{"restore", PROGRAM_PEER, TEXT, IN(restore)},
+	{"enroll", PROGRAM_PEER, TEXT, IN(enroll)},
+	{"pull-settings", PROGRAM_PEER, ID, IN(sync)},
 	{"verbose", BOTH, FLAG, IN(verbose)},
 	{"version", BOTH, VERSION, 0},
 	{"help", BOTH, HELP, 0},
@@ -143,10 +145,10 @@ static int take(const struct program *p, const struct row *row, struct options *
 	case TEXT:
 	case DIRECTORY: *(const char **)field = optarg; break;
 	case ID:
-		if (read_id(optarg, &o->id) < 0)
+		if (read_id(optarg, field) < 0)
 			return options_wrong(
-				p, "--id '%s': must be a whole number from 1 to 2^64-2",
-				optarg);
+				p, "--%s '%s': must be a whole number from 1 to 2^64-2",
+				row->name, optarg);
 		break;
 	case LIST: return append(p, row, field);
 	case VERSION: printf("%s %s\n", p->name, jsl_version()); return 0;

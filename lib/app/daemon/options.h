@@ -31,6 +31,8 @@ struct options {
 	const char *cluster;
 	const char *secret_file;
 	const char *restore;
+	const char *enroll;
+	uint64_t sync; /* 0: not given */
 	bool check;
 	bool dev;
 	bool loopback;

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "app/daemon/problems.h"
+#include "app/functions/model/placement.h"
 #include "base/util.h"
 #include "protocol/advice.h"
 
@@ -39,6 +40,8 @@ static const char *const code_names[JSL_PROBLEM_CODES] = {
 	[JSL_PROBLEM_TIMING_STRETCHED] = "timing_stretched",
 	[JSL_PROBLEM_WORKER_UNFIT] = "worker_unfit",
 	[JSL_PROBLEM_WORKER_DISK] = "worker_disk",
+	[JSL_PROBLEM_MACHINE_DOWN] = "machine_down",
+	[JSL_PROBLEM_SETTINGS_DIFFER] = "settings_differ",
 };
 
 const char *jsl_problem_str(enum jsl_problem_code code)
@@ -557,7 +560,7 @@ static void check_fitness(struct listing *l)
 	for (size_t i = 0; i < l->facts->n_nodes; i++) {
 		const struct jsl_node_info *node = &l->facts->nodes[i];
 
-		if (!node->unfit)
+		if (!jsl_placement_is_broken(node))
 			continue;
 		say(l, "Worker %" PRIu64 " cannot start JVMs. Its log has the reason.",
 		    node->id);
@@ -581,6 +584,40 @@ static void check_worker_disks(struct listing *l)
 	}
 }
 
+static bool is_voter(const struct jsl_health_facts *f, uint64_t id)
+{
+	for (size_t i = 0; i < f->n_voters; i++)
+		if (f->voters[i].id == id)
+			return true;
+	return false;
+}
+
+static void check_machines(struct listing *l, const Store__Machines *all)
+{
+	for (size_t i = 0; i < all->n_of; i++) {
+		const Store__Machine *m = all->of[i];
+
+		if (m->state != JSL_MACHINE_STATE(ACTIVE) || !m->is_managed ||
+		    is_voter(l->facts, m->id) || jsl_health_node(l->facts, m->id) != NULL)
+			continue;
+		say(l,
+		    "Machine %" PRIu64 " is down. Start it, or if it is gone for good, "
+		    "run: jsl-client machine %" PRIu64 " remove --lost",
+		    m->id, m->id);
+		report(l, JSL_PROBLEM_MACHINE_DOWN, m->id);
+	}
+	for (size_t i = 0; l->facts->leader != 0 && i < all->n_differences; i++) {
+		const Store__SettingDifference *d = all->differences[i];
+
+		say(l,
+		    "The machines %" PRIu64 " and %" PRIu64 " differ in %.200s. On the "
+		    "machine that is outdated, run jsl-setup --sync with the ID of the "
+		    "other one.",
+		    d->first, d->second, d->setting);
+		report(l, JSL_PROBLEM_SETTINGS_DIFFER, d->second);
+	}
+}
+
 struct jsl_health_summary jsl_problems_list(const struct jsl_health_facts *facts,
 					    jsl_problem_fn fn, void *arg)
 {
@@ -597,5 +634,7 @@ struct jsl_health_summary jsl_problems_list(const struct jsl_health_facts *facts
 	check_timing(&l);
 	check_fitness(&l);
 	check_worker_disks(&l);
+	if (facts->machines != NULL)
+		check_machines(&l, facts->machines);
 	return l.summary;
 }

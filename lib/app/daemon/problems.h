@@ -5,13 +5,14 @@
 /*
  * The problems of a cluster, as one node sees them. GET /health, jsl-client, the web page
  * and the metrics all show this one list. It is a pure function of facts that gossip
- * spreads, so it needs no leader. Only the facts about files come from the leader.
- * doc/operations/monitoring.md has the remedy for each code.
+ * spreads, so it needs no leader. Only the facts about files and machines come from the
+ * leader. doc/operations/monitoring.md has the remedy for each code.
  */
 
 #include <jsl/node.h>
 
 #include "app/files/health.h"
+#include "app/store/model/machines.h"
 
 /* Each change of leader makes voters sync. Only a longer time is a problem. */
 #define JSL_PROBLEMS_SYNC_MS 10000
@@ -43,6 +44,8 @@ enum jsl_problem_code {
 	JSL_PROBLEM_TIMING_STRETCHED,
 	JSL_PROBLEM_WORKER_UNFIT,
 	JSL_PROBLEM_WORKER_DISK,
+	JSL_PROBLEM_MACHINE_DOWN,
+	JSL_PROBLEM_SETTINGS_DIFFER,
 	JSL_PROBLEM_CODES
 };
 
@@ -65,7 +68,8 @@ struct jsl_health_facts {
 	size_t n_voters;
 	struct jsl_node_info *nodes; /* the live ones */
 	size_t n_nodes;
-	struct jsl_files_health files; /* all zero without a leader */
+	struct jsl_files_health files;	 /* all zero without a leader */
+	const Store__Machines *machines; /* or NULL */
 };
 
 struct jsl_health_summary {

@@ -18,6 +18,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/admin/health.c %D%/admin/health.h \
 	%D%/admin/history.c %D%/admin/history.h \
 	%D%/admin/keys.c %D%/admin/keys.h \
+	%D%/admin/machines.c %D%/admin/machines.h \
 	%D%/admin/metrics.c %D%/admin/metrics.h \
 	%D%/admin/sampler.c %D%/admin/sampler.h \
 	%D%/admin/voters.c %D%/admin/voters.h \
@@ -104,6 +105,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/render/dump.c %D%/render/dump.h \
 	%D%/render/fields.c %D%/render/fields.h \
 	%D%/render/json.c %D%/render/json.h \
+	%D%/render/machine.c %D%/render/machine.h \
 	%D%/render/outcome.c %D%/render/outcome.h \
 	%D%/render/store.c %D%/render/store.h \
 	%D%/render/volume.c %D%/render/volume.h \

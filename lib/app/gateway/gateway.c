@@ -47,6 +47,9 @@
 void jsl_gateway_opts_conf(struct jsl_gateway_opts *opts, const struct jsl_conf *conf,
 			   const struct jsl_conf_node *self)
 {
+	const struct jsl_conf_node *peer = jsl_conf_neighbour(conf, self, true);
+
+	opts->machine = peer != NULL ? peer->id : 0;
 	opts->http = self->http;
 	opts->token_file = self->token_file;
 	opts->change_voters = self->change_voters;
@@ -201,6 +204,7 @@ static bool init_health(struct jsl_gateway *g)
 		.voters = g->cluster.voters,
 		.lease_ms = g->cluster.lease_ms,
 		.files = jsl_store_client_file_health(g->store_client),
+		.catalog = jsl_store_client_catalog(g->store_client),
 	};
 
 	g->health = jsl_health_new(g->base, source);
@@ -347,6 +351,7 @@ int jsl_gateway_new(struct jsl_gateway **ret_g, const struct jsl_gateway_opts *o
 	g->log = opts->log;
 	g->cluster = opts->cluster;
 	g->change_voters = opts->change_voters;
+	g->machine = opts->machine;
 	g->ceiling = jsl_limits_of_runner(&opts->limits, opts->stack_mb);
 	g->applications = opts->applications;
 	g->body_max = opts->body_max;

@@ -31,8 +31,9 @@ struct jsl_gateway_opts {
 	struct jsl_addr http;
 	int listener;	  /* see struct jsl_http_opts */
 	uint64_t hold_ms; /* for which calls wait for the first catalog; 0: they do not */
-	const char *token_file;		/* copied; NULL: no token is required */
-	bool change_voters;		/* clients may do so */
+	const char *token_file; /* copied; NULL: no token is required */
+	bool change_voters;	/* clients may do so */
+	uint64_t machine;	/* the id of the peer beside it; 0: there is none */
 	const char *tls_cert, *tls_key; /* paths (copied) for HTTPS; NULL: HTTP */
 	struct jsl_limits limits;	/* upper bounds for the limits of a request */
 	uint32_t stack_mb;		/* likewise */

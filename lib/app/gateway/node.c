@@ -140,6 +140,8 @@ static int listen_http(struct gateway_node *n)
 	if (r < 0)
 		return fail(n, r, errmsg);
 	store_listener(n);
+	daemon_remember_members(n->owner,
+				jsl_store_client_catalog(n->gateway->store_client));
 	daemon_announce(n->owner, jsl_gateway_addr(n->gateway));
 	return 0;
 }

@@ -15,6 +15,7 @@
 #include "app/gateway/admin/health.h"
 #include "app/gateway/admin/history.h"
 #include "app/gateway/admin/keys.h"
+#include "app/gateway/admin/machines.h"
 #include "app/gateway/admin/voters.h"
 #include "app/gateway/aws/functions.h"
 #include "app/gateway/aws/invoke.h"
@@ -145,12 +146,24 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_GET, "/cluster-info", JSL_HTTP_KEYS, .fn = jsl_api_cluster_info},
 	{JSL_HTTP_GET, "/voters", JSL_HTTP_KEYS, .fn = jsl_api_voters},
 	{JSL_HTTP_POST, "/voters", JSL_HTTP_ADMINS, .fn = jsl_api_voters},
+	{JSL_HTTP_GET, "/machines", JSL_HTTP_ADMINS, .api = jsl_api_machines},
+	{JSL_HTTP_POST, "/machines/{id}/drain", JSL_HTTP_ADMINS,
+	 .api = jsl_api_drain_machine},
+	{JSL_HTTP_POST, "/machines/{id}/resume", JSL_HTTP_ADMINS,
+	 .api = jsl_api_resume_machine},
+	{JSL_HTTP_DELETE, "/machines/{id}", JSL_HTTP_ADMINS,
+	 .api = jsl_api_remove_machine},
+	{JSL_HTTP_GET, "/invitations", JSL_HTTP_ADMINS, .api = jsl_api_invitations},
+	{JSL_HTTP_POST, "/invitations", JSL_HTTP_ADMINS, .api = jsl_api_invite},
+	{JSL_HTTP_DELETE, "/invitations/{id}", JSL_HTTP_ADMINS,
+	 .api = jsl_api_revoke_invitation},
 	{JSL_HTTP_GET, "/logs/summary", JSL_HTTP_ADMINS, .fn = NULL},
 	{JSL_HTTP_GET, "/logs/verbose", JSL_HTTP_ADMINS, .fn = NULL},
 	{JSL_HTTP_GET, "/metrics", JSL_HTTP_ADMINS, .fn = jsl_api_metrics},
 	{JSL_HTTP_GET, "/health", JSL_HTTP_ADMINS, .api = jsl_api_health},
 	{JSL_HTTP_GET, "/healthz", JSL_HTTP_KEYS, .fn = NULL, .is_probe = true},
 	{JSL_HTTP_GET, "/readyz", JSL_HTTP_KEYS, .fn = NULL, .is_probe = true},
+	{JSL_HTTP_GET, "/ready", JSL_HTTP_PUBLIC, .fn = jsl_api_ready, .is_probe = true},
 	/* Piston's own server and its public service have different paths. */
 	{JSL_HTTP_POST, "/api/v2/execute", JSL_HTTP_KEYS, .api = jsl_api_execute,
 	 .dialect = &jsl_dialect_piston, .lowers_limits = true},

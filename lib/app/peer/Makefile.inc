@@ -3,6 +3,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 
 %C%_libjsl_peer_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(EVENT_CFLAGS)
 %C%_libjsl_peer_la_LIBADD = lib/app/volumes/libjsl-volumes.la \
+	lib/io/libjsl-links.la proto/libjsl-enroll-proto.la \
 	proto/libjsl-volume-proto.la $(CRYPTO_LIBS) $(EVENT_LIBS)
 %C%_libjsl_peer_la_SOURCES = \
 	%D%/daemon.c %D%/daemon.h \
@@ -21,6 +22,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/commands.c \
 	%D%/host/diagnosis.c %D%/host/diagnosis.h \
 	%D%/host/drain.c \
+	%D%/host/evacuation.c \
 	%D%/host/host.c %D%/host/host.h \
 	%D%/host/host_int.h \
 	%D%/host/inspect.c \
@@ -39,6 +41,16 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/transcript.c %D%/host/transcript.h \
 	%D%/host/versions.c \
 	%D%/host/volumes.c \
+	%D%/machines/answers.c %D%/machines/answers.h \
+	%D%/machines/channel.c %D%/machines/channel.h \
+	%D%/machines/enroll.c %D%/machines/enroll.h \
+	%D%/machines/fingerprints.c %D%/machines/fingerprints.h \
+	%D%/machines/install.c %D%/machines/install.h \
+	%D%/machines/port.c %D%/machines/port.h \
+	%D%/machines/pull.c \
+	%D%/machines/reach.c %D%/machines/reach.h \
+	%D%/machines/session.c %D%/machines/session.h \
+	%D%/machines/shared.c %D%/machines/shared.h \
 	%D%/restore/restore.c %D%/restore/restore.h \
 	%D%/restore/restore_files.c %D%/restore/restore_files.h \
 	%D%/volumes/access.c \

@@ -10,6 +10,7 @@
 #include "app/daemon/monitoring.h"
 #include "app/http/http.h"
 #include "app/peer/daemon.h"
+#include "app/peer/machines/port.h"
 #include "app/peer/store.h"
 
 struct peer_daemon {
@@ -19,6 +20,7 @@ struct peer_daemon {
 	struct jsl_monitoring monitoring;
 	struct jsl_health *health;
 	struct jsl_http *http;
+	struct enroll_port *port;
 };
 
 static bool ready(void *arg)
@@ -59,6 +61,7 @@ static void reload(struct daemon_node *n)
 
 	if (jsl_http_reload(p->http, errmsg, sizeof(errmsg)) < 0)
 		daemon_log(n, JSL_LOG_ERROR, errmsg);
+	enroll_port_reload(p->port);
 }
 
 static int set_network(struct daemon_node *n, const struct jsl_conf_list *network)
@@ -109,9 +112,11 @@ static int start(struct peer_daemon *p, const struct join *join)
 	if (r != 0)
 		return r;
 	daemon_node_opts(&p->node, &node);
-	node.join = join->addrs;
-	node.n_join = join->n_addrs;
-	node.join_names = join->names;
+	if (join->n_addrs > 0) {
+		node.join = join->addrs;
+		node.n_join = join->n_addrs;
+		node.join_names = join->names;
+	}
 	node.new_voters = p->daemon.options->new_voters;
 	node.no_slots = !p->node.self->worker;
 	r = peer_store_init(&p->store, &p->node, &node);
@@ -119,8 +124,11 @@ static int start(struct peer_daemon *p, const struct join *join)
 		return r;
 	source = jsl_health_source_node(p->node.node);
 	source.files = jsl_store_known_file_health(p->store.store);
+	source.catalog = jsl_store_catalog(p->store.store);
+	daemon_remember_members(&p->node, jsl_store_catalog(p->store.store));
 	p->health = jsl_health_new(p->daemon.base, source);
-	if (p->health == NULL)
+	p->port = enroll_port_new(&p->node, p->store.store);
+	if (p->health == NULL || p->port == NULL)
 		return daemon_fail_start(p->daemon.program, -ENOMEM, "out of memory");
 	p->node.on_reload = reload;
 	p->node.set_network = set_network;
@@ -142,6 +150,7 @@ int peer_run(const char *program, const struct options *o, const struct jsl_conf
 		r = daemon_run(&p.daemon);
 	jsl_http_free(p.http);
 	jsl_health_free(p.health);
+	enroll_port_free(p.port);
 	peer_store_deinit(&p.store);
 	daemon_deinit(&p.daemon);
 	return r;

@@ -2,6 +2,7 @@
 /* The store of a peer on a real loop; see store.h. */
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
@@ -156,7 +157,7 @@ static void on_fit(void *arg, const char *why)
 	struct peer_store *p = arg;
 
 	jsl_store_set_unfit(p->store, why);
-	host_members_changed(p->host);
+	host_set_fit(p->host, *why == '\0');
 	follow_up(p);
 }
 
@@ -295,6 +296,27 @@ static void warn(void *arg, const char *text)
 		      text);
 }
 
+static void on_voters_changed(void *arg, enum jsl_node_change_end end)
+{
+	struct peer_store *p = arg;
+
+	if (end != p->change_end && end != JSL_NODE_CHANGE_DONE)
+		jsl_log_write(&p->owner->log, JSL_LOG_WARN, "node",
+			      "cannot change the role of voter %" PRIu64 " yet: %s",
+			      p->changing, jsl_node_change_str(end));
+	p->change_end = end;
+	p->changing = 0;
+}
+
+static void change_voters(void *arg, enum jsl_node_change change, uint64_t id)
+{
+	struct peer_store *p = arg;
+
+	if (p->changing == 0 &&
+	    jsl_node_change(node_of(p), change, id, NULL, on_voters_changed, p) == 0)
+		p->changing = id;
+}
+
 static struct jsl_files_bounds file_bounds(const struct jsl_conf *conf)
 {
 	return (struct jsl_files_bounds){.file_bytes = (uint64_t)conf->jobs.file_mb << 20,
@@ -308,9 +330,10 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 	static const struct jsl_store_io io = {
 		append,		ask,	   tell,       claim,	 queue,
 		queue_stats,	output,	   use_format, lease_ms, has_worker,
-		approve_change, add_hosts, log_run,    warn};
+		approve_change, add_hosts, log_run,    warn,	 change_voters};
 	struct jsl_store_opts opts = {.io = &io,
 				      .arg = p,
+				      .id = owner->self->id,
 				      .max_bytes = (uint64_t)conf->jobs.journal_mb << 20,
 				      .keep_ms = conf->jobs.keep_ms,
 				      .limits = conf->runner.limits,
@@ -377,7 +400,8 @@ static uint64_t features_of(const struct jsl_conf *conf)
 		JSL_FEATURE_GRADING | JSL_FEATURE_VARIABLES | JSL_FEATURE_RELEASES |
 		JSL_FEATURE_STREAMS | JSL_FEATURE_SERVICES | JSL_FEATURE_HIBERNATION |
 		JSL_FEATURE_SAMPLES | JSL_FEATURE_PRODUCTS | JSL_FEATURE_VOLUMES |
-		JSL_FEATURE_BACKGROUND | JSL_FEATURE_ACCESS_LOG | JSL_FEATURE_COPIES;
+		JSL_FEATURE_BACKGROUND | JSL_FEATURE_ACCESS_LOG | JSL_FEATURE_COPIES |
+		JSL_FEATURE_MACHINES;
 
 	if (conf->runner.loopback)
 		features |= JSL_FEATURE_LOOPBACK;

@@ -25,6 +25,8 @@ struct peer_store {
 	struct jsl_node_journal journal;
 	struct event *timer;
 	uint64_t timer_us; /* when it fires; UINT64_MAX: never */
+	uint64_t changing; /* the subject of its open change of the voters, or 0 */
+	enum jsl_node_change_end change_end; /* of the last one */
 	bool failed;
 	char writer[DAEMON_PATH_MAX];
 };

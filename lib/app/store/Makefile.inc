@@ -22,6 +22,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/api/jobs.c %D%/api/jobs.h \
 	%D%/api/keys.c %D%/api/keys.h \
 	%D%/api/lists.c %D%/api/lists.h \
+	%D%/api/machines.c %D%/api/machines.h \
 	%D%/api/merges.c %D%/api/merges.h \
 	%D%/api/owners.c %D%/api/owners.h \
 	%D%/api/regrades.c %D%/api/regrades.h \
@@ -43,6 +44,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/candidates.c %D%/leader/candidates.h \
 	%D%/leader/capacity.c %D%/leader/capacity.h \
 	%D%/leader/disks.c %D%/leader/disks.h \
+	%D%/leader/drains.c %D%/leader/drains.h \
 	%D%/leader/file_health.c %D%/leader/file_health.h \
 	%D%/leader/files.c %D%/leader/files.h \
 	%D%/leader/grants.c %D%/leader/grants.h \
@@ -50,6 +52,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/job_log.c %D%/leader/job_log.h \
 	%D%/leader/job_views.c %D%/leader/job_views.h \
 	%D%/leader/live_output.c %D%/leader/live_output.h \
+	%D%/leader/machines.c %D%/leader/machines.h \
 	%D%/leader/moves.c %D%/leader/moves.h \
 	%D%/leader/named_files.c %D%/leader/named_files.h \
 	%D%/leader/nodes.c %D%/leader/nodes.h \
@@ -76,6 +79,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/id.h \
 	%D%/model/incidents.c %D%/model/incidents.h \
 	%D%/model/limits.c %D%/model/limits.h \
+	%D%/model/machines.c %D%/model/machines.h \
 	%D%/model/merge.c %D%/model/merge.h \
 	%D%/model/order.c %D%/model/order.h \
 	%D%/model/plan.c %D%/model/plan.h \
@@ -97,6 +101,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/objects/jobs.c %D%/objects/jobs.h \
 	%D%/objects/kind.h \
 	%D%/objects/listings.c %D%/objects/listings.h \
+	%D%/objects/machines.c %D%/objects/machines.h \
 	%D%/objects/moves.c %D%/objects/moves.h \
 	%D%/objects/ownership.c %D%/objects/ownership.h \
 	%D%/objects/rows.c %D%/objects/rows.h \

@@ -47,7 +47,7 @@ static void send_welcome(struct jsl_store *s, const struct jsl_store_node *n)
 	m.file_health = jsl_store__file_health_told(s, &draft);
 	m.function_problems = n->worker ? NULL : s->session.problems.told;
 	JSL_STORE_SET(&m, slack_ms, s->session.nodes.slack_ms);
-	jsl_store__send(s, n->node.id, &m);
+	jsl_store__send_with_machines(s, n, m);
 }
 
 static void add_node(struct jsl_store *s, const struct jsl_service_event *ev)
@@ -84,6 +84,7 @@ static void remove_node(struct jsl_store *s, uint64_t id)
 	jsl_store__files_link(s, id, false);
 	jsl_store__take_problems(s, n, NULL);
 	jsl_store__take_disk(s, n, NULL);
+	jsl_store__take_machine(s, n, NULL);
 	jsl_order_remove(&s->session.nodes.by_id, id, n);
 	jsl_store_release(n->unfit);
 	free(n);
@@ -105,6 +106,20 @@ static void take_unfit(struct jsl_store_node *n, Store__Unfit *unfit)
 	jsl_store_release(n->unfit);
 	n->unfit = unfit;
 	n->unfit->node = n->node.id;
+}
+
+static void take_report(struct jsl_store *s, struct jsl_store_node *n, Store__Message *m)
+{
+	if (m->function_problems != NULL)
+		jsl_store__take_problems(s, n, jsl_steal(&m->function_problems));
+	else if (m->disk_report != NULL && n->worker)
+		jsl_store__take_disk(s, n, jsl_steal(&m->disk_report));
+	else if (m->unfit != NULL)
+		take_unfit(n, jsl_steal(&m->unfit));
+	else if (m->claim != NULL)
+		jsl_store__take_claim(s, n, m->claim);
+	else if (n->worker)
+		jsl_store__take_machine(s, n, m);
 }
 
 static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
@@ -139,12 +154,8 @@ static void from_node(struct jsl_store *s, const struct jsl_service_event *ev)
 	} else if (m->known_key > n->known_key) {
 		n->known_key = m->known_key;
 		jsl_store__wake(s, &s->session.rpcs.for_gateways);
-	} else if (m->function_problems != NULL) {
-		jsl_store__take_problems(s, n, jsl_steal(&m->function_problems));
-	} else if (m->disk_report != NULL && n->worker) {
-		jsl_store__take_disk(s, n, jsl_steal(&m->disk_report));
-	} else if (m->unfit != NULL) {
-		take_unfit(n, jsl_steal(&m->unfit));
+	} else {
+		take_report(s, n, m);
 	}
 }
 
@@ -167,7 +178,10 @@ void jsl_store__session_event(struct jsl_store *s, const struct jsl_service_even
 		jsl_store__from_queue(s, ev->message);
 		jsl_store__read_again(s, ev->message->job);
 		break;
-	case JSL_SERVICE_VOTERS: jsl_store__files_set_voters(s, ev->voters); break;
+	case JSL_SERVICE_VOTERS:
+		jsl_store__files_set_voters(s, ev->voters);
+		jsl_store__machines_set_voters(s, ev->voters);
+		break;
 	case JSL_SERVICE_RECOVERED: take_inventories(s); break;
 	case JSL_SERVICE_SLOT: s->session.runs.slot_offered = true; break;
 	default: break;
@@ -240,6 +254,7 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 	jsl_store__publish(s, e);
 	jsl_store__rollouts_applied(s, e);
 	jsl_store__volumes_applied(s, e);
+	jsl_store__machines_applied(s, e);
 	jsl_store__ticks_applied(s, e);
 	jsl_store__regrades_applied(s, e);
 	jsl_store__problems_applied(s, e);
@@ -278,6 +293,7 @@ void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event
 	jsl_list_init(&x->runs.orphans);
 	jsl_list_init(&x->rollouts.waiters);
 	jsl_list_init(&x->volumes.waiters);
+	jsl_list_init(&x->machines.waiters);
 	x->volumes.has_news = true;
 	jsl_store__files_open(s);
 	jsl_store__problems_open(s);
@@ -319,6 +335,7 @@ void jsl_store__session_advance(struct jsl_store *s)
 		jsl_store__wake(s, &s->session.files.for_unlist);
 	jsl_store__rollouts_advance(s);
 	jsl_store__volumes_tick(s);
+	jsl_store__machines_advance(s);
 	do {
 		jsl_store__serve_woken(s);
 		jsl_store__runs_advance(s);
@@ -343,7 +360,7 @@ uint64_t jsl_store__session_due(const struct jsl_store *s)
 	at = jsl_min(at, jsl_min(jsl_store__problems_due(s), jsl_store__regrades_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__file_health_due(s), jsl_store__ticks_due(s)));
-	at = jsl_min(at, jsl_store__volumes_due(s));
+	at = jsl_min(at, jsl_min(jsl_store__volumes_due(s), jsl_store__machines_due(s)));
 	return jsl_min(at, jsl_min(jsl_store__files_due(s), jsl_store__rollouts_due(s)));
 }
 

@@ -196,6 +196,8 @@ void jsl_store_free(struct jsl_store *s)
 	jsl_keeper_free(s->keeper);
 	jsl_store_release(s->own_problems);
 	jsl_store_release(s->own_disk);
+	jsl_store_release(s->own_machine);
+	jsl_store_release(s->own_load);
 	free(s);
 }
 

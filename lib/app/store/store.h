@@ -83,6 +83,11 @@ void jsl_store_set_unfit(struct jsl_store *s, const char *why);
 void jsl_store_set_problems(struct jsl_store *s, Store__FunctionProblems *problems);
 /** At a worker: reports its volumes (taken) to each leader, if they have changed (V1). */
 void jsl_store_set_disk(struct jsl_store *s, Store__DiskReport *report);
+/** At a peer: likewise reports on its machine (M1), but copies the reports. */
+void jsl_store_set_machine(struct jsl_store *s, const Store__MachineReport *report);
+void jsl_store_set_load(struct jsl_store *s, const Store__MachineLoad *load);
+/** At a peer: sends @claim (borrowed) to the leader, if there is one (M2). */
+void jsl_store_claim(struct jsl_store *s, Store__Claim *claim);
 
 struct jsl_store_stats jsl_store_stats(const struct jsl_store *s);
 

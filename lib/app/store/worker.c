@@ -119,21 +119,56 @@ static void send_disk(struct jsl_store *s)
 		jsl_store__send_to_leader(s, &m);
 }
 
-static struct jsl_blob *pack_disk(const Store__DiskReport *report)
+/* Frees the report @before, which may be NULL. Returns true if it differs from @after. */
+static bool supersede(void *before, const ProtobufCMessage *after)
 {
-	return report != NULL ? jsl_store_pack(&report->base) : NULL;
+	jsl_autounref struct jsl_blob *a = before != NULL ? jsl_store_pack(before) : NULL;
+	jsl_autounref struct jsl_blob *b = after != NULL ? jsl_store_pack(after) : NULL;
+
+	jsl_store_release(before);
+	return a == NULL || !jsl_store_same(jsl_store_bytes(a), jsl_store_bytes(b));
 }
 
 void jsl_store_set_disk(struct jsl_store *s, Store__DiskReport *report)
 {
-	jsl_autounref struct jsl_blob *before = pack_disk(s->own_disk);
-	jsl_autounref struct jsl_blob *after = pack_disk(report);
+	bool has_changed = supersede(s->own_disk, (ProtobufCMessage *)report);
 
-	jsl_store_release(s->own_disk);
 	s->own_disk = report;
-	if (before == NULL ||
-	    !jsl_store_same(jsl_store_bytes(before), jsl_store_bytes(after)))
+	if (has_changed)
 		send_disk(s);
+}
+
+static void send_machine(struct jsl_store *s, Store__MachineReport *report,
+			 Store__MachineLoad *load)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	m.machine_report = report;
+	m.machine_load = load;
+	if (report != NULL || load != NULL)
+		jsl_store__send_to_leader(s, &m);
+}
+
+void jsl_store_set_machine(struct jsl_store *s, const Store__MachineReport *report)
+{
+	if (supersede(s->own_machine, &report->base))
+		send_machine(s, (Store__MachineReport *)report, NULL);
+	s->own_machine = jsl_store_copy(&report->base);
+}
+
+void jsl_store_set_load(struct jsl_store *s, const Store__MachineLoad *load)
+{
+	if (supersede(s->own_load, &load->base))
+		send_machine(s, NULL, (Store__MachineLoad *)load);
+	s->own_load = jsl_store_copy(&load->base);
+}
+
+void jsl_store_claim(struct jsl_store *s, Store__Claim *claim)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	m.claim = claim;
+	jsl_store__send_to_leader(s, &m);
 }
 
 void jsl_store__from_leader(struct jsl_store *s, const struct jsl_service_event *ev)
@@ -152,8 +187,10 @@ void jsl_store__from_leader(struct jsl_store *s, const struct jsl_service_event 
 	if (m->welcome != NULL && jsl_function_problems_count(s->own_problems) > 0)
 		send_problems(s);
 	/* The report precedes the subscription, so the first edition has the volumes. */
-	if (m->welcome != NULL)
+	if (m->welcome != NULL) {
 		send_disk(s);
+		send_machine(s, s->own_machine, s->own_load);
+	}
 	jsl_store_take_file_health(&s->file_health, m);
 	jsl_catalog_take(s->catalog, s->time.now_us, m);
 }

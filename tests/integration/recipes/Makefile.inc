@@ -1,7 +1,7 @@
-# The recipes of doc/operations/cluster.md and doc/operations/recovery.md, followed literally, and
+# The recipes of doc/operations/written-list.md and recovery.md, followed literally, and
 # upgrades. To run some scenarios alone: make recipes SCENARIOS='backups.restore-*'.
 # SCENARIOS=--list names them all.
-EXTRA_DIST += %D%/stored
+EXTRA_DIST += %D%/earlier.md %D%/stored
 
 run_scenarios = set -f; $(test_env) python3 -B $(srcdir)/%D%/recipes.py
 recipes: all

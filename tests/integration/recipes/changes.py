@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The recipes of doc/operations/cluster.md that build and change a cluster."""
+"""The recipes of doc/operations/written-list.md that build and change a cluster."""
 
 import shutil
 import threading
@@ -165,7 +165,7 @@ def move_diary(s: Scenario, worker: int) -> None:
 RECIPES_TESTED.add("Restore the volumes of a lost machine")
 
 
-@scenario("Move the volumes off a machine")
+@scenario("Remove a voter")
 def volume_outlives_its_machines(s: Scenario) -> None:
     """The cluster grows, machine 3 is lost and replaced, and then it is removed."""
     s.use_real_jdk()

@@ -18,7 +18,8 @@ from fixture import SOURCE, expect
 from machines import Machine
 
 MANUAL = SOURCE / "doc" / "operations"
-PAGES = "cluster.md", "recovery.md", "upgrading.md"
+PAGES = ("written-list.md", "recovery.md", "upgrading.md",
+         "../../tests/integration/recipes/earlier.md")
 ROOT_PATH = r"/(etc|var/lib|root)/"
 # jsl-client reads the token in /etc/jsl.
 NEEDS_ROOT = rf"^(apt|jsl-client|systemctl) |{ROOT_PATH}"

@@ -123,7 +123,9 @@ static const struct row {
 	 .help = "what to export: live, or a copy that volume NAME lists: discarded, "
 		 "replaced or previous",
 	 .usual = "live"},
-	{CLIENT_YES, "yes", FLAG, .help = "import, restore or delete without asking"},
+	{CLIENT_YES, "yes", FLAG, .help = "go ahead without asking"},
+	{CLIENT_LOST, "lost", FLAG,
+	 .help = "the machine is gone for good: restore its volumes from snapshots"},
 	{CLIENT_IF_CHANGED, "if-changed", FLAG,
 	 .help = "take the next periodic snapshot now, unless the data is unchanged"},
 	{CLIENT_ACCEPT_LOSS, "accept-loss", FLAG,

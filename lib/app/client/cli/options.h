@@ -45,6 +45,7 @@
 #define CLIENT_IF_CHANGED	  (UINT64_C(1) << 31)
 #define CLIENT_ACCEPT_LOSS	  (UINT64_C(1) << 32)
 #define CLIENT_WORKER		  (UINT64_C(1) << 33)
+#define CLIENT_LOST		  (UINT64_C(1) << 34)
 #define CLIENT_WATCH		  (UINT64_C(1) << 36)
 #define CLIENT_PROFILE		  (UINT64_C(1) << 37)
 #define CLIENT_SAVE		  (UINT64_C(1) << 38)

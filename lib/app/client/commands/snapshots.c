@@ -341,3 +341,27 @@ int client_volume_restore(const struct client *c, const struct client_line *line
 			 accepts_loss, "worker", worker);
 	return restore(c, line, volume, body);
 }
+
+json_t *client_snapshot_latest(const struct client *c, const json_t *volume)
+{
+	char *words[] = {(char *)"volume", (char *)client_string(volume, "name", ""),
+			 (char *)"restore", (char *)"latest"};
+	json_auto_t *options = json_pack("{s:b}", "accept-loss", true);
+	json_auto_t *list = client_snapshots_get(c, volume, NULL);
+	const struct client_line line = {
+		.words = words, .n_words = 4, .options = options};
+
+	return list != NULL ? json_incref(find_snapshot(list, &line)) : NULL;
+}
+
+int client_volume_recover(const struct client *c, const json_t *volume,
+			  const json_t *snapshot)
+{
+	json_auto_t *body =
+		json_pack("{s:O,s:b}", "snapshot", json_object_get(snapshot, "id"),
+			  "accept_loss", true);
+	json_auto_t *moving = post(c, volume, "/restore", body, "id");
+
+	return moving != NULL ? await_move(c, client_string(volume, "name", ""), moving)
+			      : CLIENT_EXIT_CLUSTER;
+}

@@ -13,4 +13,12 @@ int client_volume_restore(const struct client *c, const struct client_line *line
 int client_snapshot_forget(const struct client *c, const struct client_line *line);
 int client_volume_move(const struct client *c, const struct client_line *line);
 
+/** The snapshot (given) that "latest" stands for in a lost @volume; NULL after a message.
+ */
+json_t *client_snapshot_latest(const struct client *c, const json_t *volume);
+
+/** Restores that @snapshot on another worker. Returns the exit code. */
+int client_volume_recover(const struct client *c, const json_t *volume,
+			  const json_t *snapshot);
+
 #endif

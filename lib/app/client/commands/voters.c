@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "app/client/api/machines.h"
 #include "app/client/api/request.h"
 #include "app/client/base/print.h"
 #include "app/client/commands/commands.h"
@@ -42,6 +43,20 @@ static void print_configuration(const char *id)
 			"that, so that no voter founds a second cluster");
 }
 
+static void warn_of_volumes(const struct client *c, const char *id)
+{
+	json_auto_t *body = client_try_get(c, "/machines");
+	const json_t *names = json_object_get(client_machine_find(body, id), "volumes");
+
+	for (size_t i = 0; i < json_array_size(names); i++)
+		if (json_is_string(json_array_get(names, i)))
+			client_complain("warning: worker %s still has the volume %s", id,
+					json_string_value(json_array_get(names, i)));
+	if (json_array_size(names) > 0)
+		client_complain("before you stop it, run: jsl-client machine %s remove",
+				id);
+}
+
 int client_voters(const struct client *c, char **words, size_t n_words)
 {
 	client_autoreply struct client_reply reply = {0};
@@ -66,5 +81,7 @@ int client_voters(const struct client *c, char **words, size_t n_words)
 		return CLIENT_EXIT_CLUSTER;
 	if (n_words > 1 && strcmp(words[0], "add") == 0)
 		print_configuration(words[1] + strspn(words[1], "0"));
+	if (n_words > 1 && strcmp(words[0], "remove") == 0)
+		warn_of_volumes(c, words[1]);
 	return 0;
 }

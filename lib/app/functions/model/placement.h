@@ -46,4 +46,10 @@ static inline bool jsl_placement_is_draining(const struct jsl_node_info *info)
 	return (info->conditions & JSL_NODE_DRAINING) != 0;
 }
 
+/** True if @info cannot run programs. A drained worker merely declines them (M5). */
+static inline bool jsl_placement_is_broken(const struct jsl_node_info *info)
+{
+	return info->unfit && !jsl_placement_is_draining(info);
+}
+
 #endif

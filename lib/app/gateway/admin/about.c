@@ -6,6 +6,7 @@
 
 #include "config.h"
 
+#include "app/functions/model/placement.h"
 #include "app/gateway/admin/about.h"
 #include "app/gateway/cluster/worker_jdks.h"
 #include "app/gateway/core/auth.h"
@@ -19,8 +20,9 @@ static json_t *unfit(const struct jsl_node_info *info, const Store__About *about
 	for (size_t i = 0; about != NULL && i < about->n_unfit; i++)
 		if (about->unfit[i]->node == info->id && about->unfit[i]->why[0] != '\0')
 			return jsl_json_text(about->unfit[i]->why);
-	return info->unfit ? json_string("the log of the node has the reason")
-			   : json_null();
+	return jsl_placement_is_broken(info)
+		       ? json_string("the log of the node has the reason")
+		       : json_null();
 }
 
 static json_t *nodes(const struct jsl_node_info *infos, size_t n,
@@ -42,7 +44,7 @@ static json_t *nodes(const struct jsl_node_info *infos, size_t n,
 static json_t *voters(const struct jsl_gateway *g)
 {
 	uint64_t ids[JSL_ELECTION_VOTERS_MAX];
-	size_t n = g->cluster.voters(g->cluster.arg, ids);
+	size_t n = jsl_gateway__voters(g, ids);
 	json_t *array = json_array();
 
 	for (size_t i = 0; i < n; i++)

@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 
+#include "app/functions/model/placement.h"
 #include "app/gateway/admin/cluster_info.h"
 #include "app/gateway/core/gateway_int.h"
 #include "app/gateway/render/json.h"
@@ -34,7 +35,7 @@ struct jsl_blob *jsl_render_info_json(const struct jsl_node_info *infos, size_t 
 	for (size_t i = 0; i < n; i++) {
 		json_t *o = jsl_json_node(&infos[i]);
 
-		if (infos[i].unfit)
+		if (jsl_placement_is_broken(&infos[i]))
 			jsl_json_set(&o, "unfit", json_true());
 		jsl_json_append(&nodes, o);
 	}

@@ -22,7 +22,7 @@ static void list(struct jsl_gateway *g, struct jsl_http_req *req)
 {
 	char text[JSL_ELECTION_VOTERS_MAX * 24 + 32];
 	uint64_t ids[JSL_ELECTION_VOTERS_MAX];
-	size_t n = g->cluster.voters(g->cluster.arg, ids);
+	size_t n = jsl_gateway__voters(g, ids);
 	bool json = jsl_http_wants_json(req);
 	size_t len = (size_t)sprintf(text, "%s", json ? "{\"voters\":[" : "");
 

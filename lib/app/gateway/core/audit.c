@@ -195,6 +195,21 @@ static struct audit describe_volume(const Store__RpcRequest *q)
 	return a;
 }
 
+static struct audit describe_machine(const Store__RpcRequest *q)
+{
+	if (q->invitation != NULL)
+		return (struct audit){
+			.subject = "invitation",
+			.verb = q->kind == JSL_STORE_RPC(INVITE) ? "created" : "revoked"};
+	if (q->kind == JSL_STORE_RPC(REMOVE_MACHINE))
+		return (struct audit){.subject = "machine",
+				      .verb = q->accept_loss ? "declared lost"
+							     : "removed"};
+	return (struct audit){
+		.subject = "machine",
+		.verb = q->kind == JSL_STORE_RPC(DRAIN_MACHINE) ? "drained" : "resumed"};
+}
+
 static struct audit describe(const Store__RpcRequest *q)
 {
 	json_auto_t *fields = NULL;
@@ -227,6 +242,11 @@ static struct audit describe(const Store__RpcRequest *q)
 	case JSL_STORE_RPC(MOVE_VOLUME):
 	case JSL_STORE_RPC(RECOVER_VOLUME):
 	case JSL_STORE_RPC(ADOPT_VOLUME): return describe_volume(q);
+	case JSL_STORE_RPC(INVITE):
+	case JSL_STORE_RPC(REVOKE_INVITATION):
+	case JSL_STORE_RPC(DRAIN_MACHINE):
+	case JSL_STORE_RPC(RESUME_MACHINE):
+	case JSL_STORE_RPC(REMOVE_MACHINE): return describe_machine(q);
 	case JSL_STORE_RPC(DELETE_KEY):
 		return (struct audit){.subject = "key", .verb = "deleted"};
 	case JSL_STORE_RPC(NEW_SECRET):

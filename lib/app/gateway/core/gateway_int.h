@@ -53,6 +53,7 @@ struct jsl_gateway {
 	struct jsl_monitoring monitoring;
 	struct jsl_health *health;
 	bool change_voters;    /* allowed */
+	uint64_t machine;      /* as in its options */
 	struct jsl_page *page; /* NULL: it is not served */
 	Store__Limits ceiling; /* the configured limits */
 	struct jsl_application_conf applications;
@@ -102,5 +103,24 @@ struct jsl_gateway {
 	uint64_t id_counter;
 	struct jsl_route_binding bindings[JSL_HTTP_ROUTES_MAX];
 };
+
+static inline const Store__Machines *jsl_gateway__machines(const struct jsl_gateway *g)
+{
+	return jsl_catalog_machines(jsl_store_client_catalog(g->store_client));
+}
+
+/** The record of the gateway's own machine, or NULL. */
+static inline const Store__Machine *jsl_gateway__machine(const struct jsl_gateway *g)
+{
+	return jsl_machine_find(jsl_gateway__machines(g), g->machine);
+}
+
+/** Like jsl_node_voters(). With cluster { join }, only the leader knows them (M1). */
+static inline size_t jsl_gateway__voters(const struct jsl_gateway *g, uint64_t *ret_ids)
+{
+	size_t n = g->cluster.voters(g->cluster.arg, ret_ids);
+
+	return n > 0 ? n : jsl_machines_voters(jsl_gateway__machines(g), ret_ids);
+}
 
 #endif

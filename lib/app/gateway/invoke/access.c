@@ -70,6 +70,9 @@ static const struct jsl_http_pass unchecked_key =
 	JSL_HTTP_REFUSAL(503, "no_leader", "the key cannot be checked without a leader");
 static const struct jsl_http_pass unchecked = JSL_HTTP_REFUSAL(
 	503, "no_leader", "the function cannot be looked up without a leader");
+static const struct jsl_http_pass removed = JSL_HTTP_REFUSAL(
+	503, "unavailable",
+	"this machine has been removed from its cluster; use another address");
 
 /* ---- names ---- */
 
@@ -258,7 +261,9 @@ static void judge(const struct jsl_gateway *g, const struct jsl_http_req *req,
 	if (a->needs_password &&
 	    !jsl_passwords_check(g->passwords, req, a->endpoint, &a->pass))
 		return;
-	refusal = check_caller(g, req, a);
+	refusal = jsl_machine_is_removed(jsl_gateway__machine(g))
+			  ? &removed
+			  : check_caller(g, req, a);
 	if (refusal == NULL)
 		refusal = check_version(g, a->endpoint);
 	if (refusal != NULL)

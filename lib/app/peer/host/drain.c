@@ -128,8 +128,8 @@ static bool has_gateway(const struct jsl_node_info *members, size_t n)
 	return false;
 }
 
-/* Returns true while a handover is pending. Without a gateway, no call could benefit. */
-static bool hand_over_all(struct host *h, uint64_t now_us)
+/* Without a gateway, no call could benefit. */
+bool host__hand_over(struct host *h, uint64_t now_us)
 {
 	size_t n = jsl_node_infos(h->node, NULL, 0);
 	jsl_autofree struct jsl_node_info *members = calloc(n + 1, sizeof(*members));
@@ -237,7 +237,7 @@ static void shorten_finish(struct host *h, uint64_t now_us)
 
 uint64_t host__drain(struct host *h, uint64_t now_us)
 {
-	if (h->phase == HOST_HANDING_OVER && !hand_over_all(h, now_us))
+	if (h->phase == HOST_HANDING_OVER && !host__hand_over(h, now_us))
 		enter(h, now_us,
 		      is_only_worker(h) || has_mounted_volume(h) ? HOST_LINGERING
 								 : HOST_FINISHING);

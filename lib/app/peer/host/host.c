@@ -120,6 +120,7 @@ static void sample(struct host *h, uint64_t now_us)
 static void on_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct host *h = arg;
+	enum host_evacuation before = h->evacuation;
 	uint64_t now_us = jsl_now_us();
 
 	(void)fd;
@@ -130,6 +131,9 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 	if (h->sample_us <= now_us)
 		sample(h, now_us);
 	host__schedule(h, host__restore(h, now_us));
+	host__schedule(h, host__evacuate(h, now_us));
+	if (h->evacuation != before)
+		host_members_changed(h);
 	host__schedule(h, host__drain(h, now_us));
 	host__act(h, now_us);
 	host__schedule(h, host__diagnose(h, now_us));
@@ -150,6 +154,14 @@ void host_members_changed(struct host *h)
 {
 	h->survey_us = jsl_min(h->survey_us, jsl_now_us() + SURVEY_DELAY_US);
 	host__schedule(h, h->survey_us);
+}
+
+void host_set_fit(struct host *h, bool is_fit)
+{
+	h->is_unfit = !is_fit;
+	if (h->declines_jobs)
+		(void)jsl_node_set_fit(h->node, false);
+	host_members_changed(h);
 }
 
 static void on_change(struct daemon_node *owner)

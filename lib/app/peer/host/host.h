@@ -47,6 +47,9 @@ void host_log_run(struct host *h, const struct jsl_store_logged_run *run);
 /** The members or their fitness have changed, and with them this worker's parts (W2). */
 void host_members_changed(struct host *h);
 
+/** The runner has become able or unable to start JVMs. */
+void host_set_fit(struct host *h, bool is_fit);
+
 /**
  * Wait for successors on other workers (W16), let the running calls and the instances end
  * (W9), and then call jsl_node_leave().

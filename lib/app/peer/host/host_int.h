@@ -115,6 +115,14 @@ enum host_phase {
 	HOST_LEFT,
 };
 
+/** The steps of a drain (M5), which ends with a resume or a removal. */
+enum host_evacuation {
+	HOST_STAYING,
+	HOST_EVACUATING, /* it keeps its instances until their successors are ready */
+	HOST_EVACUATED,	 /* it has no part of any version, except for its volumes */
+	HOST_REMOVED,	 /* it refuses all calls */
+};
+
 /** The remembered versions that the pool has not got yet (W28). */
 struct host_restore {
 	struct memo_list list; /* without memos when all are done */
@@ -161,6 +169,9 @@ struct host {
 	uint64_t phase_end_us;
 	bool has_lingered;
 	struct jsl_map handovers; /* of drain.c */
+	enum host_evacuation evacuation;
+	bool is_unfit;	    /* its runner cannot start JVMs */
+	bool declines_jobs; /* because it is drained */
 
 	struct host_restore restore;
 	struct host_remember *remember;
@@ -270,6 +281,8 @@ void host__free_dump_requests(struct host *h);
 void host__begin_drain(struct host *h, uint64_t now_us);
 /** Continue the stop, if it has begun. Returns when to call it again, or UINT64_MAX. */
 uint64_t host__drain(struct host *h, uint64_t now_us);
+/** Returns true while a handover is pending, until h->phase_end_us at most. */
+bool host__hand_over(struct host *h, uint64_t now_us);
 void host__free_handovers(struct host *h);
 
 /* instances.c */
@@ -375,6 +388,12 @@ void host__forget(struct host *h, uint64_t number);
 /** The reply to COUNTS (given), or NULL. */
 struct jsl_blob *host__counts(struct host *h, struct jsl_bytes query);
 void host__free_versions(struct host *h);
+
+/* evacuation.c */
+/** Follows the record of this machine. Returns when to call it again. */
+uint64_t host__evacuate(struct host *h, uint64_t now_us);
+/** Tells the leader about the memory and the instances. */
+void host__report_load(struct host *h, uint64_t now_us);
 
 /* volumes.c */
 extern const struct peer_volumes_callbacks host__volume_callbacks;

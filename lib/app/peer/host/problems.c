@@ -160,6 +160,7 @@ uint64_t host__diagnose(struct host *h, uint64_t now_us)
 	if (now_us < h->diagnose_us)
 		return h->diagnose_us;
 	h->diagnose_us = now_us + PAUSE_US;
+	host__report_load(h, now_us);
 	problems = find_problems(h, now_us);
 	if (problems == NULL)
 		return h->diagnose_us;

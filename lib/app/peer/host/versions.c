@@ -50,6 +50,8 @@ static uint32_t own_part(const struct host *h, const struct view *view,
 
 	if (s->volume != 0)
 		return s->current ? total : 0;
+	if (h->evacuation >= HOST_EVACUATED)
+		return 0;
 	for (size_t i = 0; i < view->n; i++) {
 		/* A draining worker keeps its own instances until it has successors
 		 * (W16). */
@@ -420,6 +422,11 @@ static void on_code(void *arg, uint64_t number, const Store__Endpoint *e,
 	host__schedule(h, now_us);
 }
 
+static void on_machines(void *arg)
+{
+	host__schedule(arg, jsl_now_us());
+}
+
 void host__observe(struct host *h)
 {
 	h->observer = (struct jsl_catalog_observer){
@@ -429,6 +436,7 @@ void host__observe(struct host *h)
 		.on_leader_lost = on_leader_lost,
 		.on_new_history = on_new_history,
 		.on_candidate = on_candidate,
+		.on_machines = on_machines,
 		.arg = h,
 	};
 	jsl_catalog_observe(h->catalog, &h->observer);

@@ -11,6 +11,7 @@
 #include "app/store/api/jobs.h"
 #include "app/store/api/keys.h"
 #include "app/store/api/lists.h"
+#include "app/store/api/machines.h"
 #include "app/store/api/owners.h"
 #include "app/store/api/regrades.h"
 #include "app/store/api/replies.h"
@@ -54,6 +55,12 @@ static void (*const handlers[])(struct jsl_store *s, struct jsl_store_waiter *w)
 	[JSL_STORE_RPC(ADOPT_VOLUME)] = jsl_store__serve_adopt_volume,
 	[JSL_STORE_RPC(MOVE_VOLUME)] = jsl_store__serve_move_volume,
 	[JSL_STORE_RPC(RECOVER_VOLUME)] = jsl_store__serve_recover_volume,
+	[JSL_STORE_RPC(MACHINES)] = jsl_store__serve_machines,
+	[JSL_STORE_RPC(INVITE)] = jsl_store__serve_invite,
+	[JSL_STORE_RPC(REVOKE_INVITATION)] = jsl_store__serve_revoke_invitation,
+	[JSL_STORE_RPC(DRAIN_MACHINE)] = jsl_store__serve_machine_change,
+	[JSL_STORE_RPC(RESUME_MACHINE)] = jsl_store__serve_machine_change,
+	[JSL_STORE_RPC(REMOVE_MACHINE)] = jsl_store__serve_machine_change,
 	[JSL_STORE_RPC(ABOUT)] = jsl_store__serve_about,
 	[JSL_STORE_RPC(PUT_KEY)] = jsl_store__serve_put_key,
 	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = jsl_store__serve_put_key,

@@ -7,6 +7,7 @@
 
 #include "app/store/client/catalog.h"
 #include "app/store/model/domains.h"
+#include "app/store/model/machines.h"
 #include "app/store/model/order.h"
 #include "base/cleanup.h"
 #include "base/map.h"
@@ -46,6 +47,7 @@ struct jsl_catalog {
 	struct jsl_order by_owner;  /* the newest endpoint of each function */
 	struct jsl_order held; /* changed endpoints (owned) by number; NULL: it is gone */
 	Store__DiskVolumes *volumes; /* owned; may be NULL */
+	Store__Machines *machines;   /* likewise */
 	struct jsl_list observers;
 	uint32_t leader_format; /* the newest that the last leader knew */
 	bool subscribed;
@@ -446,8 +448,19 @@ static void take_page(struct jsl_catalog *c, Store__Page *page)
 	(void)send(c, &m);
 }
 
+static void take_machines(struct jsl_catalog *c, Store__Message *m)
+{
+	if (m->machines != NULL ? !jsl_machines_are_sound(m->machines)
+				: m->welcome == NULL || c->machines == NULL)
+		return;
+	jsl_store_release(c->machines);
+	c->machines = jsl_steal(&m->machines);
+	NOTIFY(c, on_machines);
+}
+
 void jsl_catalog_take(struct jsl_catalog *c, uint64_t now_us, Store__Message *m)
 {
+	take_machines(c, m);
 	if (m->welcome != NULL)
 		take_welcome(c, now_us, m->welcome);
 	else if (m->page != NULL && c->subscribed)
@@ -494,6 +507,11 @@ const Store__DiskVolumes *jsl_catalog_volumes(const struct jsl_catalog *c)
 	return c->volumes;
 }
 
+const Store__Machines *jsl_catalog_machines(const struct jsl_catalog *c)
+{
+	return c->machines;
+}
+
 bool jsl_catalog_is_complete(const struct jsl_catalog *c, uint64_t now_us)
 {
 	return now_us < c->complete_until_us && !c->has_gap;
@@ -529,6 +547,7 @@ void jsl_catalog_free(struct jsl_catalog *c)
 		return;
 	jsl_list_init(&c->observers);
 	forget_all(c);
+	jsl_store_release(c->machines);
 	jsl_order_deinit(&c->by_number);
 	jsl_order_deinit(&c->by_domain);
 	jsl_order_deinit(&c->by_owner);

@@ -63,6 +63,9 @@ uint64_t jsl_catalog_edition(const struct jsl_catalog *c);
  */
 const Store__DiskVolumes *jsl_catalog_volumes(const struct jsl_catalog *c);
 
+/** The machines (M1) as the leader has last sent them, or NULL. */
+const Store__Machines *jsl_catalog_machines(const struct jsl_catalog *c);
+
 /* ---- changes and code ---- */
 
 /** The functions may be NULL. They may read the catalog and send to the leader. */
@@ -82,6 +85,8 @@ struct jsl_catalog_observer {
 	void (*on_new_history)(void *arg);
 	/* At a worker: the leader offers or ends @candidate (borrowed; W14). */
 	void (*on_candidate)(void *arg, const Store__Candidate *candidate);
+	/* The machines may have changed. */
+	void (*on_machines)(void *arg);
 	void *arg;
 	struct jsl_list list; /* for the catalog */
 };

@@ -8,6 +8,7 @@
  */
 
 #include <jsl/service.h>
+#include <jsl/voters.h>
 
 #include "app/files/bounds.h"
 #include "app/store/model/application_conf.h"
@@ -53,11 +54,14 @@ struct jsl_store_io {
 	void (*log_run)(void *arg, const struct jsl_store_logged_run *run);
 	/* Writes a warning to the log of this node. May be NULL. */
 	void (*warn)(void *arg, const char *text);
+	/* Like jsl_node_change(), unless its last change is still open. May be NULL. */
+	void (*change_voters)(void *arg, enum jsl_node_change change, uint64_t id);
 };
 
 struct jsl_store_opts {
 	const struct jsl_store_io *io; /* borrowed; outlives the store */
 	void *arg;
+	uint64_t id;	    /* of this peer */
 	uint64_t max_bytes; /* the capacity (S15) */
 	uint64_t keep_ms;   /* the default for jobs */
 	uint64_t seed;	    /* random; for hash tables, and the ids of scheduled jobs */

@@ -2,16 +2,134 @@
 /* The steps of a move at the leader; see moves.h. */
 
 #include <inttypes.h>
+#include <stdarg.h>
 #include <stdio.h>
 
 #include "app/store/leader/disks.h"
 #include "app/store/leader/moves.h"
 #include "app/store/leader/store_int.h"
-#include "app/store/model/copies.h"
+#include "app/store/model/machines.h"
+#include "app/store/state/endpoint.h"
+#include "app/store/state/volumes.h"
 #include "base/rule.h"
 #include "base/utf8.h"
 
 #define ABSENT_MS 30000 /* a move outlasts the restart of a worker */
+
+#define CONFLICT    STORE__CODE__VOLUME_CONFLICT
+#define UNAVAILABLE STORE__CODE__VOLUME_UNAVAILABLE
+
+/* ---- the beginning ---- */
+
+static bool can_run_function(struct jsl_store *s, const Store__Volume *v, uint64_t worker)
+{
+	const struct jsl_state_version *newest =
+		jsl_state_function(&s->state, v->name, 0);
+	struct jsl_rollout hosts = {0};
+	struct jsl_endpoint draft;
+	bool is_host = false;
+	Store__Endpoint *e;
+
+	if (newest == NULL || s->opts.io->add_hosts == NULL)
+		return true;
+	e = jsl_endpoint_init(&draft, &s->state, newest);
+	e->volume = NULL;
+	(void)jsl_store__ok(s, s->opts.io->add_hosts(s->opts.arg, e, &hosts));
+	for (size_t i = 0; i < hosts.n_workers; i++)
+		is_host |= hosts.workers[i].id == worker;
+	jsl_rollout_deinit(&hosts);
+	return is_host;
+}
+
+const char *jsl_store__target_obstacle(struct jsl_store *s, const Store__Volume *v,
+				       const struct jsl_store_node *n, bool is_empty)
+{
+	if (n == NULL || n->disk == NULL || jsl_store__disk_worker(s, n->disk->disk) != n)
+		return "is down, takes no volumes, or does not exist";
+	if (jsl_machine_is_leaving(jsl_machine_find(s->state.machines, n->node.id)))
+		return "has been drained or removed; see jsl-client machines";
+	if (is_empty && n->format < JSL_STORE_FORMAT_0_6)
+		return "needs version 0.6 to start a volume empty; upgrade it";
+	if (!is_empty && !n->disk->has_repository)
+		return "takes no snapshots; install restic there, and check the section "
+		       "volumes of its jsl.conf";
+	if (jsl_store__directory(n, v->id) != NULL)
+		return "still has an old copy of the volume; if jsl-client volumes lists "
+		       "that as unclaimed, an administrator must export and delete it "
+		       "first";
+	if (!jsl_state_disk_has_room(&s->state, n->disk->disk))
+		return "has too many volumes";
+	return can_run_function(s, v, n->node.id) ? NULL : "cannot run the function";
+}
+
+__attribute__((format(printf, 3, 4))) static Store__Code
+refuse(char why[JSL_STORE_TEXT_MAX], Store__Code code, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(why, JSL_STORE_TEXT_MAX, fmt, ap);
+	va_end(ap);
+	return code;
+}
+
+/* The target needs the space twice, because the first start there makes a mirror. */
+Store__Code jsl_store__check_move(struct jsl_store *s, const Store__Volume *v,
+				  uint64_t to, uint64_t promised_bytes,
+				  char why[JSL_STORE_TEXT_MAX])
+{
+	const struct jsl_store_node *n = jsl_order_get(&s->session.nodes.by_id, to);
+	const struct jsl_store_node *from = jsl_store__disk_worker(s, v->disk);
+	const Store__VolumeUsage *u = jsl_store__volume_usage(s, v);
+	const char *obstacle = jsl_store__target_obstacle(s, v, n, false);
+	uint64_t free_bytes;
+
+	if (obstacle != NULL)
+		return refuse(why, CONFLICT, "worker %" PRIu64 " %s", to, obstacle);
+	if (from == NULL || u == NULL || u->generation != v->generation)
+		return refuse(why, UNAVAILABLE,
+			      "the volume is on worker %" PRIu64
+			      ", which is down or cannot use it; try again when that "
+			      "worker is back, or restore a snapshot with --accept-loss",
+			      v->worker);
+	if (from->disk->repository == 0 || from->disk->repository != n->disk->repository)
+		return refuse(why, CONFLICT,
+			      "a move needs the same volumes { repository } on the "
+			      "workers %" PRIu64 " and %" PRIu64
+			      "; without one, export the volume, delete it, deploy the "
+			      "function again, and import the archive",
+			      v->worker, to);
+	free_bytes = n->disk->free_bytes - jsl_min(promised_bytes, n->disk->free_bytes);
+	if (free_bytes / 2 < u->used_bytes)
+		return refuse(why, CONFLICT,
+			      "the volume and its mirror need %" PRIu64
+			      " MB, but worker %" PRIu64 " has only %" PRIu64 " MB free",
+			      (u->used_bytes >> 19) + 1, to, free_bytes >> 20);
+	return STORE__CODE__OK;
+}
+
+void jsl_store__draft_move(struct jsl_store *s, const Store__Volume *v,
+			   const struct jsl_store_node *to, char *snapshot,
+			   struct jsl_store_move_command *ret)
+{
+	*ret = (struct jsl_store_move_command){STORE__COMMAND__INIT, *v,
+					       STORE__VOLUME_MOVE__INIT,
+					       STORE__VOLUME_COPY__INIT};
+	ret->target.disk = to->disk->disk;
+	ret->target.generation = jsl_store__volume_id(s);
+	ret->move.target = &ret->target;
+	ret->move.worker = to->node.id;
+	ret->move.accepts_loss = snapshot != NULL;
+	ret->move.snapshot = snapshot;
+	ret->move.changed_at = jsl_store__now(s);
+	ret->volume.move = &ret->move;
+	JSL_STORE_SET(&ret->volume, former_generation, v->generation);
+	ret->volume.generation = jsl_store__volume_id(s);
+	ret->command.kind = JSL_STORE_COMMAND(BEGIN_MOVE);
+	ret->command.volume = &ret->volume;
+}
+
+/* ---- the steps ---- */
 
 static void abort_move(struct jsl_store *s, Store__Volume v, bool deletes_target,
 		       uint64_t worker, const char *cause)

@@ -39,6 +39,8 @@ struct jsl_store_node {
 	struct jsl_store_subscriber subscriber;
 	Store__FunctionProblems *problems; /* the last report of a worker, or NULL */
 	Store__DiskReport *disk;	   /* likewise; sorted by id */
+	Store__MachineReport *machine;	   /* NULL also for a peer of 0.5 */
+	Store__MachineLoad *load;	   /* likewise */
 };
 
 struct jsl_store_nodes {

@@ -13,6 +13,8 @@
  *
  * The modules of this folder each own a part of the session:
  *
+ *	machines.h     registers machines, changes the voters, and tells the nodes
+ *	drains.h       moves the volumes off machines that are leaving
  *	volumes.h      places volumes, and keeps their records in step with the disks
  *	rollouts.h     queues the changes of functions while their candidates start
  *	candidates.h   lets workers start a revision that is not committed yet
@@ -41,9 +43,11 @@
 #include <stdlib.h>
 
 #include "app/store/leader/accounts.h"
+#include "app/store/leader/drains.h"
 #include "app/store/leader/file_health.h"
 #include "app/store/leader/files.h"
 #include "app/store/leader/io.h"
+#include "app/store/leader/machines.h"
 #include "app/store/leader/nodes.h"
 #include "app/store/leader/outbox.h"
 #include "app/store/leader/problems.h"
@@ -87,6 +91,8 @@ struct jsl_store_session {
 	struct jsl_store_publisher publisher;
 	struct jsl_store_rollouts rollouts;
 	struct jsl_store_volumes volumes;
+	struct jsl_store_machines machines;
+	struct jsl_store_drains drains;
 	struct jsl_store_files files;
 	struct jsl_store_file_health file_health;
 	struct jsl_store_problems problems;
@@ -109,6 +115,8 @@ struct jsl_store {
 	char unfit[256]; /* why this worker can run no programs; "": it can */
 	Store__FunctionProblems *own_problems; /* this worker's last report, or NULL */
 	Store__DiskReport *own_disk;	       /* likewise */
+	Store__MachineReport *own_machine;
+	Store__MachineLoad *own_load;
 };
 
 /** Store time in ms (S5), valid in a session. Names that end in _at hold store time. */

@@ -46,6 +46,8 @@
 #define JSL_FEATURE_ACCESS_LOG UINT64_C(65536)
 /* The worker forgets snapshots on request, and starts a lost volume empty (V6, V7). */
 #define JSL_FEATURE_COPIES UINT64_C(131072)
+/* The peer accepts invitations, can be drained, and returns echoes (M2, M3, M5). */
+#define JSL_FEATURE_MACHINES UINT64_C(262144)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 

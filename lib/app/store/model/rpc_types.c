@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "app/store/model/domains.h"
+#include "app/store/model/machines.h"
 #include "app/store/model/rpc_types.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -19,7 +20,8 @@ enum {
 	DIGITS = 64,
 	STORED_FILE = 128,
 	ALIAS = 256,
-	NUMBER = 512
+	NUMBER = 512,
+	INVITATION = 1024
 };
 
 /* What a successful reply must contain. */
@@ -34,6 +36,8 @@ enum {
 	REPLY_FILE,
 	REPLY_ABOUT,
 	REPLY_ROW_TOTALS,
+	REPLY_MACHINE,
+	REPLY_INVITATION,
 	REPLY_PIECE
 };
 
@@ -82,6 +86,12 @@ static const struct jsl_rpc_type types[] = {
 	RPC(ADOPT_VOLUME, 0_5, ADMINS, NAME, REPLY_NAMED_VOLUME),
 	RPC(MOVE_VOLUME, 0_5, DEPLOYERS, NAME, REPLY_NAMED_VOLUME),
 	RPC(RECOVER_VOLUME, 0_5, ADMINS, NAME, REPLY_NAMED_VOLUME),
+	RPC(MACHINES, 0_6, ADMINS, 0, REPLY_ANY),
+	RPC(INVITE, 0_6, ADMINS, INVITATION, REPLY_INVITATION),
+	RPC(REVOKE_INVITATION, 0_6, ADMINS, INVITATION, REPLY_ANY),
+	RPC(DRAIN_MACHINE, 0_6, ADMINS, 0, REPLY_MACHINE),
+	RPC(RESUME_MACHINE, 0_6, ADMINS, 0, REPLY_MACHINE),
+	RPC(REMOVE_MACHINE, 0_6, ADMINS, 0, REPLY_MACHINE),
 	RPC(ABOUT, 0_2, ALL_KEYS, 0, REPLY_ABOUT),
 	RPC(PUT_KEY, 0_2, ADMINS, KEY, REPLY_KEY),
 	RPC(PUT_KEY_WITH_ROOM, 0_3, ADMINS, KEY, REPLY_KEY),
@@ -150,6 +160,10 @@ bool jsl_rpc_is_valid(const Store__RpcRequest *rpc)
 		       ? STORED_FILE
 		       : 0;
 	has |= is_valid_key(rpc->key) ? KEY : 0;
+	has |= rpc->invitation != NULL &&
+			       rpc->invitation->key.len == JSL_INVITATION_KEY_LEN
+		       ? INVITATION
+		       : 0;
 	return (type->required & ~has) == 0;
 }
 
@@ -184,6 +198,11 @@ bool jsl_rpc_reply_is_complete(const Store__RpcRequest *rpc, const Store__RpcRep
 		       reply->file->sha256.len == JSL_STORE_HASH_LEN;
 	case REPLY_ABOUT: return reply->about != NULL;
 	case REPLY_ROW_TOTALS: return reply->row_totals != NULL;
+	case REPLY_MACHINE: return reply->n_machines == 1;
+	case REPLY_INVITATION:
+		return reply->n_invitations == 1 && reply->n_machines == 1 &&
+		       reply->machines[0]->report != NULL &&
+		       reply->invitations[0]->key.len == JSL_INVITATION_KEY_LEN;
 	case REPLY_PIECE: return reply->piece != NULL;
 	default: return true;
 	}

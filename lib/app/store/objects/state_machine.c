@@ -9,6 +9,7 @@
 #include "app/store/objects/api_keys.h"
 #include "app/store/objects/jobs.h"
 #include "app/store/objects/listings.h"
+#include "app/store/objects/machines.h"
 #include "app/store/objects/rows.h"
 #include "app/store/objects/settings.h"
 #include "app/store/objects/state_machine.h"
@@ -28,6 +29,7 @@ static const struct jsl_object_kind *const kinds[] = {
 	&jsl_job_kind,			       /* uses a version, and holds listings */
 	&jsl_row_kind,			       /* shares the requests of its jobs */
 	&jsl_volume_kind, /* of an API key, and perhaps of a function */
+	&jsl_machines_kind,
 };
 
 int jsl_state_init(struct jsl_state *st, uint64_t seed)

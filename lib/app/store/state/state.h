@@ -117,6 +117,7 @@ struct jsl_state {
 	uint64_t row_bytes;
 	struct jsl_order volumes;  /* by id */
 	struct jsl_order attached; /* the same, by name; see volumes.h */
+	Store__Machines *machines; /* or NULL */
 };
 
 /* The effect of a command. Pointers are borrowed until the next command. */
@@ -147,6 +148,7 @@ struct jsl_state_effect {
 	bool has_disk;
 	bool has_other_disks; /* it names further disks, or has done so */
 	uint64_t volume, disk;
+	bool has_machines; /* the command was PUT_MACHINES */
 };
 
 static inline bool jsl_state_job_ended(const Store__Job *job)
