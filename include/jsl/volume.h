@@ -13,6 +13,13 @@
  *	new -> on_step(BARRIER) -> continue -> on_step(QUIET) -> continue ->
  *	on_step(COPIED) -> on_end
  *
+ * With the option replicates, a mirror task also keeps a replica of the mirror, for
+ *example on another machine. It writes the mirror and each later change to a stream,
+ *which an import with the same option reads. It repeats JSL_VOLUME_BARRIER while that
+ *makes the remaining changes fewer, and does not sync its last changes. The import
+ *reports JSL_VOLUME_COPIED when it has synced all changes from before JSL_VOLUME_QUIET.
+ *It succeeds only after the mirror task has, and when the replica is verified and synced.
+ *
  * The tasks from JSL_VOLUME_BACKUP on keep snapshots in a repository of restic 0.14 or
  * later. They run restic in their sandbox, which has the machine's network if the
  * repository is remote.
@@ -214,7 +221,7 @@ struct jsl_volume_task_opts {
 	uint64_t keep_weekly;  /**< Likewise for weeks. */
 	uint64_t read_percent; /**< The share of the data that a verification reads. */
 	uint64_t is_urgent;    /**< 1: a backup runs at normal priority. */
-	/** A backup or restore has handled @p bytes of @p total (0: unknown); or NULL. */
+	/** A task has transferred @p bytes of @p total (0: unknown); or NULL. */
 	void (*on_progress)(void *arg, uint64_t bytes, uint64_t total);
 	/** The next entry of a list. Not NULL for such a task. */
 	void (*on_snapshot)(void *arg, const struct jsl_volume_snapshot *snapshot);
@@ -236,6 +243,11 @@ struct jsl_volume_task_opts {
 	 * is missing, a backup fails with -ESTALE, and creates and stores nothing.
 	 */
 	const char *witness;
+	/**
+	 * 1: a mirror task or an import keeps a replica, and needs on_step. Such an
+	 * import may exceed max_bytes by up to that amount.
+	 */
+	uint64_t replicates;
 };
 
 /** Default options. Set kind, dir and the callbacks as well. */
@@ -298,8 +310,8 @@ JSL_API void jsl_volume_task_continue(struct jsl_volume_task *t);
 JSL_API void jsl_volume_task_cancel(struct jsl_volume_task *t);
 
 /**
- * Hands over the archive of an export. The stream is complete only if the task succeeds.
- * Releasing it early cancels the task.
+ * Hands over the archive of an export, or the stream of a mirror task that replicates.
+ * The stream is complete only if the task succeeds. Releasing it early cancels the task.
  *
  * @param t the task
  * @return the stream (given: release it with jsl_stream_unref()); NULL for another kind

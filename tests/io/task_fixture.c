@@ -21,8 +21,10 @@ struct volume_test v;
 static void on_step(void *arg, enum jsl_volume_step step)
 {
 	ck_assert_ptr_eq(arg, &v);
-	ck_assert_int_eq(step, v.step + 1);
+	if (!v.opts.replicates || step != JSL_VOLUME_BARRIER)
+		ck_assert_int_eq(step, v.step + 1);
 	v.step = (int)step;
+	v.n_steps++;
 }
 
 static void on_end(void *arg, const struct jsl_volume_result *result)

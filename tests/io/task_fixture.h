@@ -25,7 +25,8 @@ struct volume_test {
 	char top[256];
 	struct jsl_volume_task_opts opts; /* of the next task */
 	struct jsl_volume_task *task;
-	int step; /* the last one, or 0 */
+	int step;    /* the last one, or 0 */
+	int n_steps; /* of all tasks */
 	bool has_ended;
 	struct jsl_volume_result result;
 	char message[512], snapshot[16];

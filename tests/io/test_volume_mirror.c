@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* test-tags: ci */
-/* The mirror of a directory that is in use (V3). */
+/* The mirror of a directory that is in use (V3), and its replica (V7). */
 
 #include "config.h"
 
@@ -10,8 +10,11 @@
 #include <sys/wait.h>
 #include <sys/xattr.h>
 
+#include "base/big_endian.h"
 #include "base/rng.h"
+#include "loop.h"
 #include "processes.h"
+#include "runner/volume/helper/changes.h"
 #include "task_fixture.h"
 
 enum { BLOCK = 4096, MB = 1 << 20 };
@@ -420,6 +423,257 @@ START_TEST(a_mirror_leaves_the_reserve_free)
 }
 END_TEST
 
+/* ---- replicas ---- */
+
+static struct {
+	struct jsl_volume_task *task;
+	bool is_caught_up, has_ended;
+	int err;
+	char message[512];
+} replica;
+
+static void on_replica_step(void *arg, enum jsl_volume_step step)
+{
+	(void)arg;
+	ck_assert(step == JSL_VOLUME_COPIED && !replica.is_caught_up);
+	replica.is_caught_up = true;
+}
+
+static void on_replica_end(void *arg, const struct jsl_volume_result *result)
+{
+	(void)arg;
+	replica.has_ended = true;
+	replica.err = result->err;
+	snprintf(replica.message, sizeof(replica.message), "%s", result->message);
+}
+
+/* Takes @stream. */
+static void start_replica(struct jsl_stream *stream, uint64_t max_bytes)
+{
+	struct jsl_volume_task_opts opts = JSL_VOLUME_TASK_OPTS_INIT;
+	char dir[PATH_MAX];
+
+	make_dir("replica");
+	memset(&replica, 0, sizeof(replica));
+	snprintf(dir, sizeof(dir), "%s/work/replica", v.top);
+	opts.kind = JSL_VOLUME_IMPORT;
+	opts.replicates = 1;
+	opts.dir = dir;
+	opts.archive = stream;
+	opts.max_bytes = max_bytes;
+	opts.on_step = on_replica_step;
+	opts.on_end = on_replica_end;
+	ck_assert_int_eq(jsl_volume_task_new(&replica.task, v.f.runner, &opts), 0);
+	jsl_stream_unref(stream);
+}
+
+static void expect_replica(int err, const char *text)
+{
+	RUN_UNTIL(v.f.base, replica.has_ended);
+	jsl_volume_task_free(replica.task);
+	ck_assert_msg(replica.err == err && strstr(replica.message, text) != NULL,
+		      "%d \"%s\" instead of \"%s\"", replica.err, replica.message, text);
+}
+
+static void start_replication(uint64_t max_bytes)
+{
+	v.opts.replicates = 1;
+	start_task(JSL_VOLUME_MIRROR, "live", "mirror");
+	start_replica(jsl_volume_task_stream(v.task), max_bytes);
+}
+
+static void catch_up(void)
+{
+	run_to_step(JSL_VOLUME_QUIET);
+	RUN_UNTIL(v.f.base, replica.is_caught_up || replica.has_ended);
+	ck_assert_msg(!replica.has_ended, "%s", replica.message);
+}
+
+static void finish_replication(void)
+{
+	expect_end(0, "");
+	expect_replica(0, "");
+	expect_equal("live", "replica");
+}
+
+static void check_replica_of_zoo(enum volume_setup setup)
+{
+	(void)setup;
+	make_zoo("live");
+	make_socket("live/socket");
+	start_replication(0);
+	catch_up();
+	expect_equal("live", "replica");
+	sh("cd -P live; chmod -R u+w readonly; echo more >>readonly/file; : "
+	   ">readonly/new\n"
+	   "fallocate -p -l 8192 random; truncate -s 1M sparse; mv a z");
+	(void)removexattr("live/readonly", "user.empty");
+	sh("chmod -R u-w live/readonly");
+	finish_replication();
+	sh("test $(stat -c %%b replica/hole) = 0");
+}
+
+START_TEST(a_replica_gets_every_kind_of_entry_and_of_change)
+{
+	in_each_setup(check_replica_of_zoo);
+	if (!volume_set_up(AS_STARTED))
+		return;
+	for (size_t i = 0; i < JSL_COUNT(changes); i++) {
+		make_small_tree();
+		start_replication(0);
+		catch_up();
+		sh("cd -P live; %s", changes[i]);
+		finish_replication();
+	}
+	volume_tear_down();
+}
+END_TEST
+
+/* The large file causes a second round. */
+START_TEST(a_replica_follows_a_writer_through_its_rounds)
+{
+	pid_t writer;
+
+	if (!volume_set_up(AS_STARTED))
+		return;
+	sh("head -c 5M /dev/urandom >live/large");
+	writer = start_writer();
+	for (int i = 0; i < 4; i++) {
+		start_replication(0);
+		while (v.step != JSL_VOLUME_QUIET) {
+			int n_steps = v.n_steps;
+
+			RUN_UNTIL(v.f.base, v.n_steps > n_steps || v.has_ended);
+			ck_assert_msg(!v.has_ended, "%s", v.message);
+			stop_writer(writer);
+			if (v.step == JSL_VOLUME_QUIET)
+				break;
+			ck_assert_int_eq(kill(writer, SIGCONT), 0);
+			jsl_volume_task_continue(v.task);
+		}
+		finish_replication();
+		ck_assert_int_eq(kill(writer, SIGCONT), 0);
+	}
+	ck_assert_int_eq(kill(writer, SIGKILL), 0);
+	ck_assert_int_eq(waitpid(writer, NULL, 0), writer);
+	volume_tear_down();
+}
+END_TEST
+
+START_TEST(only_changed_blocks_are_sent_while_the_writer_waits)
+{
+	struct jsl_stream *stream;
+	uint64_t before;
+
+	if (!volume_set_up(AS_STARTED))
+		return;
+	sh("head -c 5M /dev/urandom >live/large");
+	v.opts.replicates = 1;
+	start_task(JSL_VOLUME_MIRROR, "live", "mirror");
+	stream = jsl_volume_task_stream(v.task);
+	start_replica(jsl_stream_ref(stream), 0);
+	catch_up();
+	before = jsl_stream_position(stream);
+	sh("echo new | dd of=live/large bs=1M seek=2 conv=notrunc status=none");
+	finish_replication();
+	ck_assert_uint_lt(jsl_stream_position(stream) - before, 2 * BLOCK);
+	jsl_stream_unref(stream);
+	volume_tear_down();
+}
+END_TEST
+
+START_TEST(a_replica_fails_if_it_is_incomplete_or_too_large)
+{
+	if (!volume_set_up(AS_STARTED))
+		return;
+	sh("head -c 1M /dev/urandom >live/file");
+	start_replication(0);
+	catch_up();
+	jsl_volume_task_cancel(v.task);
+	expect_end(-ECANCELED, "");
+	expect_replica(-ECANCELED, "interrupted");
+	start_replication(0);
+	catch_up();
+	sh(": >replica/extra");
+	expect_end(0, "");
+	expect_replica(-EBADMSG, "other files");
+	start_replication(MB / 4);
+	RUN_UNTIL(v.f.base, (jsl_volume_task_continue(v.task), replica.has_ended));
+	expect_replica(-EDQUOT, "more than");
+	(void)finish_task();
+	volume_tear_down();
+}
+END_TEST
+
+struct written_change {
+	uint64_t kind, number;
+	const char *path, *data;
+};
+
+static void write_change(struct jsl_stream_writer *writer, const struct written_change *c)
+{
+	size_t len = strlen(c->data) + (c->kind == CHANGE_XATTR);
+	const uint64_t words[CHANGE_WORDS] = {c->kind, c->number,	0,
+					      0,       strlen(c->path), len};
+	uint8_t bytes[256];
+	char *end = stpcpy((char *)bytes + sizeof(words), c->path);
+
+	for (size_t i = 0; i < CHANGE_WORDS; i++)
+		jsl_put_be64(bytes + i * sizeof(*words), words[i]);
+	strcpy(end, c->data);
+	ck_assert_int_eq(
+		jsl_stream_write(writer, bytes, (size_t)(end - (char *)bytes) + len), 0);
+}
+
+static const struct {
+	struct written_change changes[2];
+	int err;
+	const char *message;
+} unsafe[] = {
+	{{{CHANGE_FILE, 0, "../index/new", ""}}, -EBADMSG, "leaves the volume"},
+	{{{CHANGE_REMOVE, 0, "/", ""}}, -EBADMSG, "leaves the volume"},
+	{{{CHANGE_LINK, 0, "a", "../index/kept"}}, -EBADMSG, "leaves the volume"},
+	{{{CHANGE_SPECIAL, S_IFLNK, "a", "../index"}, {CHANGE_FILE, 0, "a/new", ""}},
+	 -ENOTDIR,
+	 "cannot open"},
+	{{{CHANGE_SPECIAL, S_IFLNK, "a", "../index/kept"}, {CHANGE_FILE, 0, "a", ""}},
+	 -EBADMSG,
+	 "not a file"},
+	{{{CHANGE_SPECIAL, S_IFCHR, "a", ""}}, -EBADMSG, "device"},
+	{{{CHANGE_FILE, 0, "a", ""}, {CHANGE_XATTR, 0, "", "trusted.a"}},
+	 -EBADMSG,
+	 "grants rights"},
+	{{{CHANGE_FILE, 0, "a", ""}, {CHANGE_ATTRIBUTES, 06755, "", ""}},
+	 -EBADMSG,
+	 "ends too early"},
+	{{{CHANGE_FILE, 0, "a", ""}, {CHANGE_END, 0, "", ""}}, -EBADMSG, "checksum"},
+	{{{99, 0, "", ""}}, -EBADMSG, "unknown change"},
+};
+
+/* Without a sandbox, only the checks of the task protect the directory next to it. */
+START_TEST(a_replica_refuses_unsafe_changes)
+{
+	if (!volume_set_up(UNSANDBOXED))
+		return;
+	sh("echo kept >index/kept");
+	for (size_t i = 0; i < JSL_COUNT(unsafe); i++) {
+		struct jsl_stream_writer *writer;
+		struct jsl_stream *stream;
+
+		ck_assert_int_eq(jsl_stream_new(&stream, &writer, v.f.base), 0);
+		start_replica(stream, 0);
+		RUN_UNTIL(v.f.base, jsl_stream_room(writer) != 0);
+		for (size_t k = 0; k < 2 && unsafe[i].changes[k].kind != 0; k++)
+			write_change(writer, &unsafe[i].changes[k]);
+		jsl_stream_close(writer, 0);
+		expect_replica(unsafe[i].err, unsafe[i].message);
+		sh("test $(cat index/*) = kept; test ! -e index/new\n"
+		   "test -z \"$(find replica -perm /6000)\"");
+	}
+	volume_tear_down();
+}
+END_TEST
+
 SUITE_MAIN("volume_mirror", the_mirror_keeps_every_kind_of_entry,
 	   a_mirror_with_any_contents_is_repaired, changes_at_each_step_reach_the_mirror,
 	   entries_may_vanish_appear_and_change_their_type_meanwhile,
@@ -429,4 +683,9 @@ SUITE_MAIN("volume_mirror", the_mirror_keeps_every_kind_of_entry,
 	   only_changed_files_are_read_and_only_changed_blocks_are_written,
 	   the_index_never_hides_a_difference,
 	   many_changes_and_a_large_file_in_the_final_pass,
-	   a_mirror_leaves_the_reserve_free)
+	   a_mirror_leaves_the_reserve_free,
+	   a_replica_gets_every_kind_of_entry_and_of_change,
+	   a_replica_follows_a_writer_through_its_rounds,
+	   only_changed_blocks_are_sent_while_the_writer_waits,
+	   a_replica_fails_if_it_is_incomplete_or_too_large,
+	   a_replica_refuses_unsafe_changes)

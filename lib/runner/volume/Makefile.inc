@@ -10,6 +10,7 @@ pkglibexec_PROGRAMS += lib/runner/jsl-volume
 lib_runner_jsl_volume_SOURCES = \
 	%D%/helper/jsl-volume.c %D%/helper/helper.h %D%/helper/volume_proto.h \
 	%D%/helper/attributes.c \
+	%D%/helper/changes.h \
 	%D%/helper/credentials.c \
 	%D%/helper/digest.c \
 	%D%/helper/disk.c \
@@ -21,11 +22,13 @@ lib_runner_jsl_volume_SOURCES = \
 	%D%/helper/mirror.c \
 	%D%/helper/patch.c \
 	%D%/helper/pax.c \
+	%D%/helper/receive.c \
 	%D%/helper/recovery.c \
 	%D%/helper/remove.c \
 	%D%/helper/reply.c \
 	%D%/helper/restic.c %D%/helper/restic.h \
 	%D%/helper/restic_errors.c \
+	%D%/helper/send.c \
 	%D%/helper/snapshots.c \
 	%D%/helper/tree.c \
 	lib/text/dotenv.c lib/text/encoding.c lib/base/map.c lib/base/siphash.c \

@@ -79,6 +79,9 @@ static bool is_valid(const struct jsl_volume_task_opts *o)
 	if (o->lock_fd != -1 && (o->lock_fd < 0 || o->lock_fd > INT_MAX ||
 				 fcntl((int)o->lock_fd, F_GETFD) < 0))
 		return false;
+	if (o->replicates != 0 && (o->on_step == NULL || (o->kind != JSL_VOLUME_MIRROR &&
+							  o->kind != JSL_VOLUME_IMPORT)))
+		return false;
 	return suits_kind(o) && o->compression <= JSL_VOLUME_ZSTD && o->on_end != NULL &&
 	       (o->tags == NULL || fits(o->tags, JSL_VOLUME_TAGS_BYTES)) &&
 	       (o->snapshot == NULL || is_snapshot_id(o->snapshot)) &&

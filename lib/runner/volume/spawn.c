@@ -256,6 +256,7 @@ static int send_request(struct start *s, int control)
 					     .compression = s->opts->compression,
 					     .max_bytes = s->opts->max_bytes,
 					     .reserve_bytes = s->opts->reserve_bytes,
+					     .replicates = s->opts->replicates,
 					     .is_sandboxed = is_sandboxed(s),
 					     .has_dir = s->opts->dir != NULL};
 

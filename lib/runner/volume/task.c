@@ -53,6 +53,12 @@ static void check_soon(struct jsl_volume_task *t)
 	event_active(&t->check, EV_TIMEOUT, 0);
 }
 
+static bool has_output(const struct jsl_volume_task *t)
+{
+	return t->opts.kind == JSL_VOLUME_EXPORT ||
+	       (t->opts.kind == JSL_VOLUME_MIRROR && t->opts.replicates != 0);
+}
+
 static void close_data(struct jsl_volume_task *t)
 {
 	event_del(&t->on_data);
@@ -248,10 +254,21 @@ static void on_child_exit(evutil_socket_t fd, short what, void *arg)
 
 /* ---- replies ---- */
 
+static bool is_next_step(const struct jsl_volume_task *t, uint64_t step)
+{
+	if (t->opts.kind != JSL_VOLUME_MIRROR)
+		return t->opts.replicates != 0 && t->step == 0 &&
+		       step == JSL_VOLUME_COPIED;
+	if (t->opts.replicates != 0 && step == JSL_VOLUME_BARRIER)
+		return t->step <= JSL_VOLUME_BARRIER;
+	return step == t->step + 1 && step <= JSL_VOLUME_COPIED;
+}
+
 /** Submitted data may have subverted jsl-volume, so its replies are checked. */
 static bool is_expected(const struct jsl_volume_task *t, const struct jsl_volume_reply *r)
 {
-	uint64_t last = t->opts.kind == JSL_VOLUME_MIRROR ? JSL_VOLUME_COPIED : 0;
+	bool has_steps = t->opts.kind == JSL_VOLUME_MIRROR || t->opts.replicates != 0;
+	uint64_t last = has_steps ? JSL_VOLUME_COPIED : 0;
 
 	if (r->step == JSL_VOLUME_LISTED)
 		return t->opts.kind == JSL_VOLUME_LIST &&
@@ -259,7 +276,7 @@ static bool is_expected(const struct jsl_volume_task *t, const struct jsl_volume
 	if (r->step == JSL_VOLUME_PROGRESS)
 		return true;
 	if (r->step != 0)
-		return !t->is_waiting && r->step == t->step + 1 && r->step <= last;
+		return !t->is_waiting && is_next_step(t, r->step);
 	if (r->err == 0)
 		return t->step == last && t->input == NULL;
 	return r->err < 0 && r->err > INT_MIN && r->err != -EAGAIN;
@@ -321,7 +338,7 @@ static void assign_events(struct jsl_volume_task *t)
 	event_assign(&t->on_exit, base, t->process.child.pidfd, EV_READ | EV_PERSIST,
 		     on_child_exit, t);
 	event_assign(&t->on_data, base, t->process.data,
-		     t->opts.kind == JSL_VOLUME_EXPORT ? EV_READ : EV_WRITE, on_data, t);
+		     has_output(t) ? EV_READ : EV_WRITE, on_data, t);
 	evtimer_assign(&t->check, base, on_check, t);
 }
 
@@ -332,7 +349,7 @@ static int connect_archive(struct jsl_volume_task *t)
 	if (t->opts.kind == JSL_VOLUME_IMPORT) {
 		t->input = jsl_stream_ref(t->opts.archive);
 		jsl_stream_on_readable(t->input, feed_import, t);
-	} else if (t->opts.kind == JSL_VOLUME_EXPORT) {
+	} else if (has_output(t)) {
 		err = jsl_stream_new(&t->output, &t->writer, t->host->base);
 		if (err == 0)
 			jsl_stream_on_writable(t->writer, drain_export, t);

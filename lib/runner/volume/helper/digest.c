@@ -13,6 +13,7 @@
 #include <sys/statfs.h>
 #include <time.h>
 
+#include "base/big_endian.h"
 #include "base/cleanup.h"
 #include "base/siphash.h"
 #include "runner/volume/helper/helper.h"
@@ -22,7 +23,7 @@ enum {
 	YOUNG_S = 2	    /* the same for timestamps without fractions */
 };
 
-static uint64_t sum;
+static uint64_t sum, shape;
 static bool is_unknown;
 
 bool has_stamps(int fd)
@@ -78,4 +79,20 @@ uint64_t digest_of(int top)
 	if (top >= 0)
 		walk(top, digest_entry);
 	return digest_value();
+}
+
+void shape_add(const struct stat *st)
+{
+	bool has_size = S_ISREG(st->st_mode) || S_ISLNK(st->st_mode);
+	uint64_t links = S_ISDIR(st->st_mode) ? 0 : st->st_nlink;
+	uint8_t key[16];
+
+	jsl_put_be64(key, has_size ? (uint64_t)st->st_size : 0);
+	jsl_put_be64(key + 8, links << 32 | (st->st_mode & (S_IFMT | KEPT_MODE)));
+	shape += jsl_siphash(key, path, strlen(path));
+}
+
+uint64_t shape_value(void)
+{
+	return shape;
 }

@@ -17,6 +17,7 @@
 #include <jsl/volume.h>
 
 #include "base/map.h"
+#include "runner/volume/helper/changes.h"
 #include "runner/volume/helper/volume_proto.h"
 
 enum {
@@ -75,6 +76,7 @@ size_t path_max(void);
 /** Append @name to the path. Returns the argument for path_pop(). */
 size_t path_push(const char *name);
 void path_pop(size_t len);
+void path_reset(void);
 
 struct buffer {
 	char *bytes;
@@ -232,6 +234,10 @@ uint64_t digest_value(void);
 /** Add all entries below @top, which may be -1, and return the digest. */
 uint64_t digest_of(int top);
 
+/** Like the digest, but of what a copy shares: paths, types, modes, sizes and links. */
+void shape_add(const struct stat *st);
+uint64_t shape_value(void);
+
 /* measure.c */
 
 /** Call this before the others, with the directory of the task or -1. */
@@ -290,11 +296,29 @@ void input_close(struct archive *tar);
 /** Fail with the error of @a. */
 __attribute__((noreturn)) void input_fail(struct archive *a);
 
-/* mirror.c, export.c, import.c and snapshots.c */
+/* send.c. Before send_tree(), no change is sent. */
+
+bool is_sending(void);
+/** Sends the whole tree @top, which has about @total_bytes. Returns as end_round(). */
+uint64_t send_tree(int top, uint64_t total_bytes);
+/** Returns the bytes that have been sent since the previous round. */
+uint64_t end_round(enum change_kind kind);
+void send_end(void);
+
+/** Any thread may call this. The path is the current one. */
+void send_change(struct change c);
+/** Sends the removal of @name in the current directory. */
+void send_removal(const char *name);
+void send_special(const struct stat *st, const char *target);
+/** Sends the attributes of @fd, whose replica must be open. */
+void send_attributes(int fd);
+
+/* mirror.c, export.c, import.c, receive.c and snapshots.c */
 
 void mirror(const int dirs[JSL_VOLUME_DIRS]);
 void export_tree(int top);
 void import_tree(int top);
+void receive_tree(int top);
 void back_up(int top); /* or -1 */
 void restore(int top);
 void list_snapshots(void);

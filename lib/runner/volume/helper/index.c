@@ -92,18 +92,19 @@ void index_take(const int dirs[JSL_VOLUME_DIRS])
 	    read(fd, &h, sizeof(h)) == sizeof(h) && memcmp(&h, &wanted, sizeof(h)) == 0)
 		load_entries(fd);
 	remove_entry(dir, INDEX);
-	remove_entry(dir, NEW_INDEX);
 }
 
 void index_write(const int dirs[JSL_VOLUME_DIRS])
 {
 	const struct header h = header_of(dirs);
-	jsl_autoclose int fd = open_own(dirs[JSL_VOLUME_DIR_INDEX], NEW_INDEX,
-					O_WRONLY | O_CREAT | O_EXCL);
+	int dir = dirs[JSL_VOLUME_DIR_INDEX];
+	jsl_autoclose int fd = -1;
 	struct entry batch[BATCH];
 	uint64_t at = sizeof(h);
 	size_t n = 0;
 
+	remove_entry(dir, NEW_INDEX);
+	fd = open_own(dir, NEW_INDEX, O_WRONLY | O_CREAT | O_EXCL);
 	write_at(fd, &h, sizeof(h), 0);
 	jsl_map_foreach (it, &notes) {
 		const struct note *note = (const void *)it;

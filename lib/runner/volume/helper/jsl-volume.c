@@ -151,7 +151,9 @@ static void run_task(void)
 						    open_top(JSL_VOLUME_DIR_INDEX)});
 		break;
 	case JSL_VOLUME_EXPORT: export_tree(top); break;
-	case JSL_VOLUME_IMPORT: import_tree(top); break;
+	case JSL_VOLUME_IMPORT:
+		(request.replicates ? receive_tree : import_tree)(top);
+		break;
 	case JSL_VOLUME_CLEAR: clear(top); break;
 	case JSL_VOLUME_BACKUP: back_up(top); break;
 	case JSL_VOLUME_RESTORE: restore(top); break;

@@ -9,6 +9,9 @@
  * Each change after the barrier alters the ctime. That includes a write to a mapping,
  * because the sync has made the pages read-only. So the first pass may copy anything from
  * an entry that changes. It only has to leave a tree that the final pass can repair.
+ *
+ * For a replica, the first two walks are a *round*. The mirror is sent after the first
+ * round, and from then on each change to it is sent too (changes.h).
  */
 
 #include "config.h"
@@ -27,7 +30,8 @@
 #include "runner/volume/helper/helper.h"
 
 enum {
-	SYNCS_MAX = 256, /* beyond that, one syncfs() is faster */
+	SYNCS_MAX = 256,	     /* beyond that, one syncfs() is faster */
+	SMALL_ROUND_BYTES = 4 << 20, /* no further round follows such a round */
 	WARM_MIN_BYTES = 1 << 20,
 	WARM_AGE_S = 600,
 	WARM_SHARE =
@@ -56,8 +60,8 @@ static struct {
 	struct jsl_map first_names; /* of this pass, by the live inode */
 	struct jsl_map taken;	    /* their copies, by the inode of the mirror */
 	size_t live_syncs;
-	uint64_t warm_bytes;	 /* that may still be kept in the page cache */
-	int unsynced[SYNCS_MAX]; /* what the final pass has changed */
+	uint64_t warm_bytes, warm_max_bytes; /* that are kept in the page cache */
+	int unsynced[SYNCS_MAX];	     /* what the final pass has changed */
 	size_t n_unsynced;
 	bool needs_syncfs; /* @unsynced does not list everything */
 } m;
@@ -178,11 +182,11 @@ static bool keeps_warm(int fd, const struct stat *st, bool is_equal)
 	bool is_large = bytes >= WARM_MIN_BYTES;
 	bool is_recent = !is_equal && st->st_ctim.tv_sec + WARM_AGE_S >= time(NULL);
 
-	if (bytes > m.warm_bytes)
+	if (bytes > m.warm_max_bytes - m.warm_bytes)
 		return false;
 	if (unchanged(st) != NULL && !(is_large && (is_recent || has_writer(fd))))
 		return false;
-	m.warm_bytes -= bytes;
+	m.warm_bytes += bytes;
 	return true;
 }
 
@@ -204,6 +208,7 @@ static void vacate(struct pair *d, const char *name)
 {
 	begin_change(d);
 	remove_entry(d->to, name);
+	send_change((struct change){.kind = CHANGE_REMOVE});
 	claim_space(d->to, BLOCK_BYTES);
 }
 
@@ -235,6 +240,7 @@ static bool copy_file(struct pair *d, const char *name, struct stat *st,
 	has_changed = patch_file(from, to, (uint64_t)st->st_size, mode);
 	if (copy_attributes(from, to, st) || has_changed || old == NULL)
 		sync_later(to);
+	send_attributes(to);
 	return true;
 }
 
@@ -260,6 +266,7 @@ static bool copy_special(struct pair *d, const char *name, const struct stat *st
 		     : mknodat(d->to, name, st->st_mode & S_IFMT, 0)) < 0)
 		fail_to("write");
 	set_attributes(d->to, name, st->st_mode, st->st_mtim);
+	send_special(st, target);
 	m.needs_syncfs = true; /* it cannot be opened for fsync() */
 	return true;
 }
@@ -276,6 +283,8 @@ static void copy_hard_link(struct pair *d, const char *name, const struct stat *
 	vacate(d, name);
 	if (linkat(m.dirs[JSL_VOLUME_DIR_MIRROR], first->path, d->to, name, 0) < 0)
 		fail_to("link");
+	send_change((struct change){
+		.kind = CHANGE_LINK, .data = first->path, .len = strlen(first->path)});
 	m.needs_syncfs = true;
 	if (note != NULL && note->copy.ino == first->copy_ino &&
 	    stat_entry(d->to, name, &copy) && !is_too_young(&copy))
@@ -349,6 +358,7 @@ static void mirror_subdir(struct pair *d, const char *name, struct stat *st)
 		vacate(d, name);
 		if (mkdirat(d->to, name, S_IRWXU) < 0)
 			fail_to("write");
+		send_change((struct change){.kind = CHANGE_DIRECTORY});
 	}
 	to = open_own(d->to, name, O_RDONLY | O_DIRECTORY);
 	mirror_dir(from, to, st);
@@ -367,6 +377,8 @@ static void mirror_entry(struct pair *d, const char *name)
 	}
 	if (m.is_final) {
 		digest_add(&st);
+		if (is_sending())
+			shape_add(&st);
 		m.has_met_change |= unchanged(&st) == NULL;
 	}
 	if (S_ISDIR(st.st_mode))
@@ -391,6 +403,7 @@ static void prune(struct pair *d, const struct names *wanted)
 			continue;
 		begin_change(d);
 		remove_entry(d->to, present.list[i]);
+		send_removal(present.list[i]);
 	}
 	names_free(&present);
 }
@@ -413,16 +426,33 @@ static void mirror_dir(int from, int to, const struct stat *st)
 		return;
 	if (copy_attributes(from, to, st) || d.has_changed)
 		sync_later(to);
+	send_change((struct change){.kind = CHANGE_DIRECTORY});
+	send_attributes(to);
 	note_copy(st, NULL);
 }
 
 /* ---- the steps ---- */
 
+/** Keep only what the index would pass on to another task. */
+static void forget_round(void)
+{
+	jsl_map_foreach (it, &notes) {
+		struct note *note = (void *)it;
+
+		note->place = 0;
+		note->is_recorded = false;
+	}
+	m.live_syncs = m.warm_bytes = 0;
+}
+
 static void record(void)
 {
 	struct stat st;
 
-	index_take(m.dirs);
+	if (is_sending())
+		forget_round();
+	else
+		index_take(m.dirs);
 	stat_open(m.dirs[JSL_VOLUME_DIR], &st);
 	record_inode(&st);
 	walk(m.dirs[JSL_VOLUME_DIR], record_entry);
@@ -473,22 +503,46 @@ static void init(const int dirs[JSL_VOLUME_DIRS])
 		       has_stamps(dirs[JSL_VOLUME_DIR_MIRROR]);
 	if (getrandom(m.key, sizeof(m.key), 0) != sizeof(m.key) || sysinfo(&machine) < 0)
 		fail_to("prepare to copy");
-	m.warm_bytes = (uint64_t)machine.totalram * machine.mem_unit / WARM_SHARE;
+	m.warm_max_bytes = (uint64_t)machine.totalram * machine.mem_unit / WARM_SHARE;
+}
+
+static void run_round(void)
+{
+	run_in_background(record);
+	reach_step(JSL_VOLUME_BARRIER);
+	run_in_background(run_first_pass);
+}
+
+/** Each round sends what has changed during the previous one, until that stops shrinking.
+ */
+static void catch_up_replica(void)
+{
+	uint64_t bytes = send_tree(m.dirs[JSL_VOLUME_DIR_MIRROR], outcome.bytes);
+
+	for (uint64_t before = UINT64_MAX;
+	     bytes > SMALL_ROUND_BYTES && bytes < before / 2;) {
+		before = bytes;
+		run_round();
+		bytes = end_round(CHANGE_ROUND);
+	}
+	(void)end_round(CHANGE_LAST_ROUND);
 }
 
 void mirror(const int dirs[JSL_VOLUME_DIRS])
 {
 	init(dirs);
-	run_in_background(record);
-	reach_step(JSL_VOLUME_BARRIER);
-	run_in_background(run_first_pass);
+	run_round();
+	if (request.replicates)
+		catch_up_replica();
 	reach_step(JSL_VOLUME_QUIET);
 	m.is_final = true;
 	run_pass();
 	reach_step(JSL_VOLUME_COPIED);
 	/* An entry that has changed may have writable pages, or a ctime of this tick. */
 	outcome.digest = m.has_met_change ? 0 : digest_value();
-	if (m.needs_syncfs)
+	if (is_sending())
+		send_end();
+	else if (m.needs_syncfs)
 		sync_file_system(dirs[JSL_VOLUME_DIR_MIRROR]);
 	else
 		run_in_parallel(m.n_unsynced, sync_changed, NULL);

@@ -7,6 +7,7 @@
 
 #include "config.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/fs.h>
@@ -22,6 +23,8 @@ enum {
 	CHUNK_BYTES = 128 << 10, /* two of them fit into the processor's cache */
 	WINDOW_BYTES = 8 << 20	 /* the unit of write-back, and of a thread's work */
 };
+
+static_assert((size_t)CHUNK_BYTES <= CHANGE_DATA_MAX, "a chunk fits into a change");
 
 struct patch {
 	int from, to;
@@ -62,6 +65,8 @@ static bool patch_chunk(const struct patch *p, uint64_t offset, size_t len)
 	while ((start = find_block(wanted, present, end, len, true)) < len) {
 		end = find_block(wanted, present, start, len, false);
 		write_at(p->to, wanted + start, end - start, offset + start);
+		send_change((struct change){
+			CHANGE_DATA, {offset + start}, wanted + start, end - start});
 		has_changed = true;
 	}
 	return has_changed;
@@ -109,8 +114,12 @@ static void make_hole(struct patch *p, struct range hole)
 		return;
 	p->has_changed = true;
 	if (fallocate(p->to, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
-		      (off_t)hole.start, (off_t)(hole.end - hole.start)) == 0)
+		      (off_t)hole.start, (off_t)(hole.end - hole.start)) == 0) {
+		send_change(
+			(struct change){.kind = CHANGE_HOLE,
+					.numbers = {hole.start, hole.end - hole.start}});
 		return;
+	}
 	if (errno != EOPNOTSUPP)
 		fail_to("write");
 	patch_range(p, hole);
@@ -120,7 +129,7 @@ static bool clone_file(int from, int to)
 {
 	static bool is_unsupported;
 
-	if (is_unsupported)
+	if (is_unsupported || is_sending()) /* a replica needs the differences */
 		return false;
 	if (ioctl(to, FICLONE, from) == 0)
 		return true;
@@ -133,6 +142,7 @@ bool patch_file(int from, int to, uint64_t size, enum patch_mode mode)
 	struct patch p = {.from = from, .to = to, .mode = mode};
 	struct stat old;
 
+	send_change((struct change){.kind = CHANGE_FILE, .numbers = {size}});
 	stat_open(to, &old);
 	p.has_changed = (uint64_t)old.st_size != size;
 	if (p.has_changed && ftruncate(to, (off_t)size) < 0)

@@ -25,7 +25,8 @@ static size_t depth;
 /* restic puts "/volume/" before each path that it restores, or more without a sandbox. */
 size_t path_max(void)
 {
-	if (request.kind != JSL_VOLUME_IMPORT && request.kind != JSL_VOLUME_BACKUP)
+	if (request.replicates ||
+	    (request.kind != JSL_VOLUME_IMPORT && request.kind != JSL_VOLUME_BACKUP))
 		return PATH_MAX - 1;
 	return request.is_sandboxed ? PATH_MAX - sizeof("/volume/") : UNBOXED_PATH_MAX;
 }
@@ -50,6 +51,12 @@ void path_pop(size_t len)
 {
 	path[len] = '\0';
 	depth--;
+}
+
+void path_reset(void)
+{
+	path[0] = '\0';
+	depth = 0;
 }
 
 void buffer_add(struct buffer *b, const void *bytes, size_t len)

@@ -60,7 +60,7 @@ struct jsl_volume_restic {
 
 /** See struct jsl_volume_task_opts. */
 struct jsl_volume_request {
-	uint64_t kind, compression, max_bytes, reserve_bytes;
+	uint64_t kind, compression, max_bytes, reserve_bytes, replicates;
 	uint64_t is_sandboxed, has_dir;
 	int64_t open_err; /* the runner could not open a directory or a file */
 	char open_message[JSL_VOLUME_MESSAGE_BYTES];
