@@ -635,19 +635,28 @@ static void begin_with_repository(void)
 	PASS(100);
 }
 
+/* Moves from the home worker then go through the repository. */
+static void downgrade_home(void)
+{
+	sim_crash(NODE(HOME));
+	NODE(HOME)->omits_format = true;
+	sim_start(NODE(HOME));
+	PASS(10000);
+}
+
 static void begin_with_arrival(void)
 {
 	begin_with_repository();
+	downgrade_home();
 	EXPECT(move_to(2), OK);
 	DISK(HOME)->move_snapshot = SNAPSHOT;
 	PASS(500);
 	ck_assert_uint_eq(DISK(2)->n_dirs, 1);
 }
 
-START_TEST(a_move_needs_a_shared_repository_and_a_usable_target)
+START_TEST(a_move_needs_a_usable_target_that_keeps_the_snapshots)
 {
 	begin_with_volume();
-	CONFLICT(move_to(2), "export the volume");
 	DISK(1)->repository = DISK(HOME)->repository = 7;
 	DISK(2)->repository = 8;
 	DISK(HOME)->used_bytes = GB(2);
@@ -656,7 +665,61 @@ START_TEST(a_move_needs_a_shared_repository_and_a_usable_target)
 	CONFLICT(move_to(1), "has only 3072 MB free");
 	CONFLICT(move_to(3), "takes no volumes");
 	CONFLICT(move_to(HOME), "already on worker");
+	DISK(HOME)->repository = 0;
+	downgrade_home();
+	CONFLICT(move_to(2), "upgrade these workers");
 	ck_assert_ptr_null(record("f")->move);
+	finish();
+}
+END_TEST
+
+START_TEST(a_source_serves_until_the_target_has_caught_up)
+{
+	Store__Command c = STORE__COMMAND__INIT;
+	uint64_t generation, revision;
+
+	begin_with_volume();
+	generation = record("f")->generation;
+	revision = endpoint("f")->revision;
+	DISK(HOME)->move_problem = "of an earlier move";
+	EXPECT(move_to(2), OK);
+	PASS(40000);
+	ck_assert(DISK(2)->n_dirs == 1 && record("f")->generation == generation);
+	ck_assert(record("f")->move != NULL && !jsl_volume_is_stopped(record("f")));
+	CONFLICT(release("good 10"), "being moved");
+	c.kind = STORE__COMMAND__KIND__FINISH_MOVE;
+	c.volume = (Store__Volume *)record("f");
+	ck_assert_int_eq(apply_late(&c), CODE(SUPERSEDED));
+	DISK(2)->is_caught_up = true;
+	PASS(500);
+	ck_assert(jsl_volume_is_stopped(endpoint("f")->volume));
+	ck_assert_uint_ne(DISK(HOME)->dirs[0].generation, generation);
+	DISK(2)->has_arrived = true;
+	PASS(500);
+	ck_assert_uint_eq(endpoint("f")->volume->worker, 2);
+	ck_assert_uint_eq(endpoint("f")->revision, revision + 1); /* V7 relies on that */
+	ck_assert(DISK(HOME)->n_dirs == 0 && DISK(2)->n_dirs == 1);
+	finish();
+}
+END_TEST
+
+START_TEST(a_stream_that_fails_in_either_phase_leaves_the_source)
+{
+	begin_with_volume();
+	EXPECT(move_to(2), OK);
+	DISK(HOME)->move_id = jsl_volume_move_id(record("f"));
+	DISK(HOME)->move_problem = "no room";
+	PASS(500);
+	ck_assert_str_eq(record("f")->move_problem, "worker 4: no room");
+	DISK(2)->is_caught_up = true;
+	EXPECT(move_to(2), OK);
+	PASS(500);
+	ck_assert(jsl_volume_is_stopped(record("f")));
+	DISK(2)->move_problem = "damaged";
+	PASS(500);
+	ck_assert_str_eq(record("f")->move_problem, "worker 2: damaged");
+	ck_assert(record("f")->worker == HOME && DISK(2)->n_dirs == 0);
+	ck_assert_uint_eq(DISK(HOME)->dirs[0].generation, record("f")->generation);
 	finish();
 }
 END_TEST
@@ -666,6 +729,7 @@ START_TEST(a_move_waits_for_the_seal_and_then_for_the_data)
 	uint64_t revision;
 
 	begin_with_repository();
+	downgrade_home();
 	revision = endpoint("f")->revision;
 	DISK(HOME)->is_stuck = true;
 	DISK(HOME)->move_snapshot = SNAPSHOT; /* as of an earlier move */
@@ -776,6 +840,7 @@ START_TEST(nothing_new_is_stored_while_a_voter_runs_0_5)
 	EXPECT(protect("hash"), OK);
 	EXPECT(undeploy(), OK);
 	ck_assert(!record("f")->has_password_hash);
+	CONFLICT(move_to(2), "all voters to version 0.6");
 	expect_refusal(start_empty(), CODE(UPGRADING), "0.6 on all voters");
 	expect_refusal(adopt_instead("f"), CODE(UPGRADING), "0.6 on all voters");
 	finish();
@@ -869,7 +934,9 @@ SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   only_administrators_see_adopt_and_delete_unclaimed_volumes,
 	   a_restore_keeps_attached_records_and_deletes_no_data,
 	   an_accepted_loss_leaves_a_pending_volume_for_adoption,
-	   a_move_needs_a_shared_repository_and_a_usable_target,
+	   a_move_needs_a_usable_target_that_keeps_the_snapshots,
+	   a_source_serves_until_the_target_has_caught_up,
+	   a_stream_that_fails_in_either_phase_leaves_the_source,
 	   a_move_waits_for_the_seal_and_then_for_the_data,
 	   a_failed_move_leaves_the_source_and_refuses_its_late_commands,
 	   only_a_lost_volume_is_recovered_and_its_old_copy_stays,

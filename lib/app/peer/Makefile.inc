@@ -55,6 +55,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/restore/restore_files.c %D%/restore/restore_files.h \
 	%D%/volumes/access.c \
 	%D%/volumes/actions.c \
+	%D%/volumes/arrivals.c \
 	%D%/volumes/check.c %D%/volumes/check.h \
 	%D%/volumes/layout.c %D%/volumes/layout.h \
 	%D%/volumes/listings.c \

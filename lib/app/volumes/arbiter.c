@@ -6,6 +6,7 @@
  *	trial    mirror, SAVING, ON_TRIAL, SAVING
  *	export   mirror, READING
  *	snapshot likewise; of unsaved data: READING, SAVING, and CLEANING if it was kept
+ *	send     mirror, with any number of barriers
  *	import   EMPTYING, FILLING, FILLED, SAVING, CLEANING
  *
  * Only a SAVE changes the role of a directory, and tasks fill only the spare one. So a
@@ -298,6 +299,9 @@ static void end_mirror(struct jsl_arbiter *a, bool has_succeeded, bool was_cance
 	a->is_retried = false;
 	if (has_succeeded && jsl_step_is_trial(a->running)) {
 		arm(a);
+	} else if (a->running == JSL_STEP_SEND) { /* only its target can repeat it */
+		end_open_step(a, has_succeeded);
+		become_idle(a);
 	} else if (has_succeeded) {
 		order_task(a, JSL_ARBITER_READING, JSL_ARBITER_READ, JSL_ARBITER_SPARE);
 	} else {
@@ -485,6 +489,9 @@ static bool is_quiet(const struct jsl_arbiter *a)
 		return true;
 	if (a->phase == JSL_ARBITER_QUIETING && !JSL_RULE(V3_QUIET))
 		return true;
+	if (a->phase == JSL_ARBITER_QUIETING && a->running == JSL_STEP_SEND)
+		return (a->view.is_sealed || !JSL_RULE(V7_SEALED)) &&
+		       !arbiter_has_writer(a);
 	return a->is_paused || !arbiter_has_writer(a);
 }
 
@@ -495,6 +502,8 @@ static void review_task(struct jsl_arbiter *a)
 	if (a->is_cancelled)
 		return;
 	if (a->running == JSL_STEP_SNAPSHOT && may_begin_trial(a) && JSL_RULE(V6_YIELD))
+		yield(a);
+	if (a->running == JSL_STEP_SEND && may_begin_trial(a))
 		yield(a);
 	if (!is_needed(a))
 		cancel_task(a);
@@ -545,10 +554,13 @@ static void order_switch(struct jsl_arbiter *a)
 	struct jsl_arbiter_state next =
 		switched(a, is_taken ? JSL_ARBITER_DISCARDED : JSL_ARBITER_REPLACED);
 
-	next.is_halted = false;
-	next.precious = 0;
-	/* The target of a move takes no snapshots during its restore. */
-	next.is_used |= a->running == JSL_STEP_IMPORT || a->view.takes_snapshots;
+	if (a->view.is_arriving) { /* it replaces nothing that was in use */
+		next.causes[next.dirs[JSL_ARBITER_REPLACED]] = JSL_STEP_NONE;
+	} else {
+		next.is_halted = false;
+		next.precious = 0;
+		next.is_used |= a->running == JSL_STEP_IMPORT || a->view.takes_snapshots;
+	}
 	order_save(a, JSL_ARBITER_SWITCHED, next);
 }
 

@@ -102,6 +102,9 @@ struct jsl_arbiter_view {
 	bool is_mirror_oversized; /* most of its data has been deleted from the volume */
 	bool is_failing;	  /* the repository takes no unsaved data */
 	bool is_stalled; /* an upload makes no progress, but has not failed yet */
+	/* V7. It stays closed until its move is aborted, also after a crash. */
+	bool is_sealed;
+	bool is_arriving; /* it is the target of a move */
 };
 
 /** These flags change the trial of a claim (V8). */
@@ -152,10 +155,11 @@ enum jsl_arbiter_action_kind {
 	JSL_ARBITER_SAVE,
 
 	/* Tasks as in jsl/volume.h. Each ends with jsl_arbiter_task_ended(). */
-	JSL_ARBITER_MIRROR, /* from .dir to .mirror, with jsl_arbiter_reached() */
-	JSL_ARBITER_READ,   /* export .dir, or store it as a snapshot */
-	JSL_ARBITER_FILL,   /* import into .dir */
-	JSL_ARBITER_CLEAR,  /* empty .dir */
+	/* From .dir to .mirror, with jsl_arbiter_reached(). For a SEND, it replicates. */
+	JSL_ARBITER_MIRROR,
+	JSL_ARBITER_READ,  /* export .dir, or store it as a snapshot */
+	JSL_ARBITER_FILL,  /* import into .dir */
+	JSL_ARBITER_CLEAR, /* empty .dir */
 	JSL_ARBITER_CONTINUE,
 	JSL_ARBITER_CANCEL,
 

@@ -62,6 +62,8 @@ static void note_save(struct jsl_planner *p, uint64_t now_ms,
 {
 	jsl_inventory_save(&p->inventory, now_ms, p->view.version, &p->arbiter.state,
 			   save);
+	if (save->state.dirs[JSL_ARBITER_REPLACED] != dir_with(p, JSL_ARBITER_REPLACED))
+		p->has_exported_replaced = false;
 	if (save->change != JSL_ARBITER_SWITCHED)
 		return;
 	p->has_exported_replaced = false;

@@ -2,13 +2,15 @@
 /* Chooses, begins and ends the steps of a volume; see planner.h. */
 
 #include <assert.h>
+#include <string.h>
 
 #include "app/volumes/planner_int.h"
 #include "base/rule.h"
 #include "base/util.h"
 
-#define STALL_MS  UINT64_C(10000)
-#define ADDED_MAX 10 /* snapshots, after which an expiry comes before the next one */
+#define STALL_MS   UINT64_C(10000)
+#define ARRIVAL_MS UINT64_C(10000) /* for the start after a move, before its snapshot */
+#define ADDED_MAX  10 /* snapshots, after which an expiry comes before the next one */
 
 void jsl_planner_init(struct jsl_planner *p, uint64_t now_ms, uint64_t interval_ms,
 		      const struct jsl_arbiter_state *state)
@@ -40,6 +42,28 @@ void jsl_planner_inherit(struct jsl_planner *p, uint64_t now_ms, uint32_t snapsh
 	p->inventory.is_lost = false;
 	p->is_dirty = true;
 	jsl_agenda_invalidate(&p->agenda, now_ms);
+}
+
+/*
+ * V7. The end of the move raises the revision by one. If the source has admitted the
+ * revision before it, the first start here is therefore an ordinary one.
+ */
+void jsl_planner_take_over(struct jsl_planner *p, uint64_t now_ms,
+			   const struct jsl_arbiter_state *source,
+			   const struct jsl_inventory *inventory)
+{
+	struct jsl_arbiter_state *state = &p->arbiter.state;
+
+	state->history = source->history;
+	state->served = source->served;
+	state->served.revision += source->served.number != 0;
+	state->is_used = source->is_used;
+	state->is_halted = source->is_halted && JSL_RULE(V7_HALT);
+	if (inventory != NULL)
+		p->inventory = *inventory;
+	memset(p->inventory.dirs, 0, sizeof(p->inventory.dirs));
+	p->inventory.lineage_ms = now_ms;
+	p->is_dirty = true;
 }
 
 /* ---- the step that a volume wants ---- */
@@ -126,6 +150,27 @@ static bool must_store_first(const struct jsl_planner *p)
 		       : has_data_to_store(p);
 }
 
+/* Returns DONE, or what a streamed move would cost. A trial may still change that. */
+static enum jsl_planner_outcome cost_of_move(const struct jsl_planner *p, uint64_t now_ms)
+{
+	const struct jsl_arbiter_state *state = &p->arbiter.state;
+	uint32_t replaced = state->dirs[JSL_ARBITER_REPLACED];
+	enum jsl_step_kind cause = state->causes[replaced];
+
+	if (p->request.step != JSL_STEP_SEND || jsl_step_is_trial(p->arbiter.running))
+		return JSL_PLANNER_DONE;
+	if (((state->is_halted && !p->request.shares_repository) ||
+	     (state->precious & ~state->unsaved) != 0) &&
+	    JSL_RULE(V9_MOVE))
+		return JSL_PLANNER_KEEPS_LAST_GOOD;
+	if (!p->view.arbiter.takes_snapshots && !p->has_exported_replaced &&
+	    cause != JSL_STEP_NONE && cause != JSL_STEP_RELEASE &&
+	    now_ms < p->inventory.dirs[replaced].time_ms + JSL_RETENTION_UNDO_MS &&
+	    JSL_RULE(V11_MOVE))
+		return JSL_PLANNER_KEEPS_REPLACED;
+	return JSL_PLANNER_DONE;
+}
+
 /* Manual snapshots in quick succession must not keep the scheduled one from its turn. */
 static bool yields_to_schedule(const struct jsl_planner *p, uint64_t now_ms)
 {
@@ -150,7 +195,8 @@ static struct jsl_step step_for_request(const struct jsl_planner *p, uint64_t no
 	if (would_cost_replaced(p))
 		step = (struct jsl_step){.kind = JSL_STEP_SNAPSHOT,
 					 .source = JSL_ARBITER_REPLACED};
-	else if (r->step == JSL_STEP_SNAPSHOT && must_store_first(p))
+	else if ((r->step == JSL_STEP_SNAPSHOT || r->step == JSL_STEP_SEND) &&
+		 must_store_first(p))
 		step = store_oldest(p);
 	else if (r->step != JSL_STEP_EXPIRE && step.source == JSL_ARBITER_LIVE &&
 		 jsl_retention_room(&p->arbiter.state, &p->arbiter.view, r->step) ==
@@ -240,7 +286,11 @@ static void make_way(struct jsl_planner *p, struct jsl_step wanted)
 
 static void review_step(struct jsl_planner *p, uint64_t now_ms)
 {
-	if (p->view.is_barred && !p->step.ends_request)
+	bool is_overtaken = /* by a trial, for which it has waited */
+		p->step.kind == JSL_STEP_SEND && JSL_RULE(V12_OVERTAKEN) &&
+		(must_store_first(p) || cost_of_move(p, now_ms) != JSL_PLANNER_DONE);
+
+	if (is_overtaken || (p->view.is_barred && !p->step.ends_request))
 		cancel_step(p);
 	else if (!p->step.is_for_request && !p->request.is_cancelled &&
 		 jsl_planner_is_awaited(p))
@@ -273,6 +323,9 @@ void jsl_planner_progress(struct jsl_planner *p, uint64_t now_ms)
 void jsl_planner_set_view(struct jsl_planner *p, uint64_t now_ms,
 			  const struct jsl_planner_view *view)
 {
+	if (p->view.arbiter.is_arriving && !view->arbiter.is_arriving &&
+	    p->arbiter.state.is_used)
+		p->agenda.retry_ms = now_ms + ARRIVAL_MS;
 	p->view = *view;
 	jsl_agenda_review(&p->agenda, now_ms, p->arbiter.holder != NULL);
 	review_repository(p, now_ms);
@@ -326,6 +379,8 @@ static bool next_for_request(struct jsl_planner *p, uint64_t now_ms,
 		return end_request(p, JSL_PLANNER_CANCELLED, ret);
 	if (p->view.is_barred)
 		return end_request(p, JSL_PLANNER_BARRED, ret);
+	if (cost_of_move(p, now_ms) != JSL_PLANNER_DONE)
+		return end_request(p, cost_of_move(p, now_ms), ret);
 	wanted = step_for_request(p, now_ms);
 	if (wanted.source == JSL_ARBITER_ROLES)
 		return end_request(p, JSL_PLANNER_NOT_FOUND, ret);

@@ -38,10 +38,11 @@ struct jsl_planner_request {
 	enum jsl_step_kind step;      /* that fulfils it; NONE: there is no request */
 	enum jsl_arbiter_role source; /* EXPORT; KEPT: the copy from before a halt */
 	enum jsl_retention_kind
-		makes;	   /* SNAPSHOT: MANUAL, MOVE, or PERIODIC if changed */
-	uint32_t snapshot; /* to RESTORE, or for EXPIRE to forget */
-	bool is_admin;	   /* it may forget any kind */
-	bool is_cancelled; /* private */
+		makes;		/* SNAPSHOT: MANUAL, MOVE, or PERIODIC if changed */
+	uint32_t snapshot;	/* to RESTORE, or for EXPIRE to forget */
+	bool is_admin;		/* it may forget any kind */
+	bool shares_repository; /* SEND, which makes MOVE: the target has the snapshots */
+	bool is_cancelled;	/* private */
 };
 
 enum jsl_planner_outcome {
@@ -55,6 +56,9 @@ enum jsl_planner_outcome {
 	JSL_PLANNER_FORBIDDEN,	/* only an administrator can forget this snapshot */
 	JSL_PLANNER_LAST_GOOD,	/* nobody can, because of a halt */
 	JSL_PLANNER_NOT_IN_USE, /* nobody can, until an instance is admitted */
+	/* A move would leave this data behind. */
+	JSL_PLANNER_KEEPS_LAST_GOOD,
+	JSL_PLANNER_KEEPS_REPLACED,
 };
 
 struct jsl_step {
@@ -145,6 +149,13 @@ void jsl_planner_loaded(struct jsl_planner *p, uint64_t now_ms, bool has_same_re
  * restores @snapshot, or it has been adopted, and @snapshot is 0.
  */
 void jsl_planner_inherit(struct jsl_planner *p, uint64_t now_ms, uint32_t snapshot);
+/**
+ * This directory is about to import the stream of a move from a directory with the state
+ * @source. @inventory is that of the source, or NULL if it has another repository.
+ */
+void jsl_planner_take_over(struct jsl_planner *p, uint64_t now_ms,
+			   const struct jsl_arbiter_state *source,
+			   const struct jsl_inventory *inventory);
 /** Call this after each event, before jsl_planner_next(). */
 void jsl_planner_set_view(struct jsl_planner *p, uint64_t now_ms,
 			  const struct jsl_planner_view *view);

@@ -18,6 +18,7 @@ enum jsl_step_kind {
 	/* These replace the live data. */
 	JSL_STEP_IMPORT,
 	JSL_STEP_RESTORE,
+	JSL_STEP_SEND, /* mirrors the live data to the target of a move */
 	/* These read a directory. */
 	JSL_STEP_EXPORT,
 	JSL_STEP_SNAPSHOT,

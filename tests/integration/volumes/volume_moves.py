@@ -2,83 +2,136 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: long-volumes
 # test-needs: restic
-"""V7: a volume moves between three peers, whichever node crashes, and survives a lost worker.
-
-A client appends numbered rows throughout. If a call had reached stale data, an acknowledged row
-would be missing in the end.
-"""
+"""V7: a volume moves between three peers, whichever node crashes, and survives a lost worker."""
 
 import contextlib
 import itertools
 import os
-import subprocess
-import threading
+import sys
 import unittest
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
-from typing import Any, Callable, Iterator
+from typing import Callable, Iterator
 
-from fixture import BIN, Node, paused, wait_for
-from ledger_function import Ledger, problem
-from repositories import Repository, await_restic
-from separate_disks import SeparateDisks, volumes_of
-from tar_bytes import unpack
+sys.path.append(str(Path(__file__).parent.parent / "background"))
+
+from fixture import Node, paused, release_programs, wait_for  # noqa: E402
+from ledger_function import problem  # noqa: E402
+from move_case import MoveCase  # noqa: E402
+from repositories import RESTIC, Repository, await_restic  # noqa: E402
+from script_function import FOREVER, Script  # noqa: E402
+from separate_disks import SeparateDisks, volumes_of  # noqa: E402
+from tar_bytes import unpack  # noqa: E402
 
 
-class Case(unittest.TestCase):
+class Case(MoveCase):
     def setUp(self) -> None:
-        self.cluster = self.enterContext(SeparateDisks(peers=3))
-        self.repository = Repository(self.cluster)
-        self.cluster.settings = self.repository.settings()
-        self.api = self.cluster.start().gateway.client
-        self.shop = Ledger(self.api, "shop").release("v1").add("first")
-        self.volume_id = self.shop.volume()["id"]
+        cluster = self.enterContext(SeparateDisks(peers=3))
+        self.repository = Repository(cluster)
+        cluster.settings = self.repository.settings()
+        self.configure(cluster)
+        self.start(cluster)
 
-    def client(self, words: str, status: int = 0) -> str:
-        done = subprocess.run([BIN / "jsl-client", "-g", self.api.url(), *words.split()], text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        self.assertEqual(done.returncode, status, done.stdout)
-        return done.stdout
-
-    def home(self) -> Node:
-        return self.cluster.peers[int(self.shop.volume()["worker"]) - 1]
-
-    def next_peer(self) -> Node:
-        return self.cluster.peers[self.home().id % 3]
-
-    def holders(self) -> list[int]:
-        return [peer.id for peer in self.cluster.peers
-                if (volumes_of(peer) / self.volume_id).exists()]
-
-    def begin_move(self, target: Node) -> None:
-        wait_for("the start of the move", lambda: self.api.try_send(
-            "POST", "/volumes/shop/move", {"worker": target.id}).status == 202)
-
-    def await_move(self) -> Any:
-        return wait_for("the end of the move", self.shop.volume, lambda v: "move" not in v)
+    def configure(self, cluster: SeparateDisks) -> None:
+        pass
 
     @contextlib.contextmanager
-    def writes(self, may_fail: bool) -> Iterator[None]:
-        def write() -> list[str]:
-            rows = []
-            for row in map(str, itertools.takewhile(lambda _: not done.wait(0.02), range(10 ** 5))):
-                response = self.api.try_send("POST", f"/fn/shop/add?{row}")
-                self.assertTrue(may_fail or response.status == 200, response)
-                rows += [row] if response.status == 200 else []
-            return rows
+    def stopped_at(self, step: str, source: Node, target: Node) -> Iterator[None]:
+        def has_directory() -> bool:
+            return Path(volumes_of(target), self.volume_id).exists()
 
-        done = threading.Event()
-        with ThreadPoolExecutor() as threads:
-            writer = threads.submit(write)
-            try:
-                yield
-            finally:
-                done.set()
-        self.assertGreater(len(writer.result()), 1)
-        self.assertEqual(set(writer.result()) - set(self.shop.lines()), set())
+        with contextlib.ExitStack() as stack:
+            if step in ("backup", "restore"):
+                stack.enter_context(self.repository.held(step))
+            self.begin_move(target)
+            if step in ("backup", "restore"):
+                await_restic(source if step == "backup" else target, step)
+            elif step == "creation":
+                wait_for("the new directory", has_directory, interval_s=0.001)
+            elif step == "data":
+                wait_for("the data", lambda: list(volumes_of(target).glob("*/*/rows")),
+                         interval_s=0.001)
+            elif step == "seal":
+                wait_for("the seal", self.shop.volume,
+                         lambda v: v.get("move", {}).get("phase") != "copying", interval_s=0.001)
+            elif step == "commit":
+                wait_for("the commit", lambda: self.home() is target, interval_s=0.001)
+            yield
+
+    def crash_at(self, *steps: str) -> None:
+        with self.writes(may_fail=True):
+            for step, victim in itertools.product(steps, ("source", "target", "leader")):
+                source, target = self.home(), self.next_peer()
+                node = {"source": source, "target": target, "leader": self.cluster.leader()}[victim]
+                with self.stopped_at(step, source, target):
+                    node.kill()
+                self.cluster.start()
+                volume = self.await_move()
+                self.assertEqual((volume["worker"], volume.get("move_problem")), (target.id, None),
+                                 (step, victim))
+                wait_for("a write", lambda: self.shop.call("add?arrived").status == 200)
+                wait_for("the deletion", lambda: self.holders() == [target.id])
 
 
-class Moves(Case):
+class Streams(Case):
+    def test_a_crash_at_each_step(self) -> None:
+        self.crash_at("beginning", "creation", "data", "seal", "commit")
+
+    def test_the_snapshots_stay_usable_and_the_target_takes_one(self) -> None:
+        taken, target = self.shop.snapshot(), self.next_peer()
+        self.shop.add("second")
+        self.client(f"volume shop move {target.id}")
+        wait_for("a snapshot on the target", self.shop.snapshots,
+                 lambda listed: listed[0]["current_generation"])
+        self.assertEqual(self.shop.restore(taken).lines(), ["first"])
+
+    def test_a_copy_gets_its_snapshot_first_while_the_function_serves(self) -> None:
+        home, target = self.home(), self.next_peer()
+        with self.writes(may_fail=False):
+            with self.repository.spoiled("backup", "echo Fatal: no route >&2; exit 1"):
+                self.shop.release("v2")
+                self.assertIn(f"worker {home.id}: restic: no route",
+                              self.client(f"volume shop move {target.id}", 125))
+            wait_for("the deletion", lambda: self.holders() == [home.id])
+            with self.repository.held("backup"):
+                self.begin_move(target)
+                self.assertEqual(self.shop.add("served").volume()["move"]["phase"], "copying")
+                self.assertEqual(problem(self.shop.try_release("v3")), (409, "volume_conflict"))
+            self.assertEqual(self.await_move()["worker"], target.id)
+        self.assertIn("release", [s["kind"] for s in self.shop.snapshots()])
+
+    def test_a_halt_moves_with_its_advice(self) -> None:
+        bot = Script(self.api, "bot")
+        bot.deploy(f"--background --volume data -- add=one {FOREVER}")
+        bot.client("update", "-- add=ruin exit=1", 1)
+        target = int(self.api.ok("GET", "/volumes/bot").json["worker"]) % 3 + 1
+        self.client(f"volume bot move {target}")
+        wait_for("the advice", lambda: self.api.send("GET", "/health").text,
+                 lambda text: "volume bot restore" in text)
+
+
+class LocalRepositories(Case):
+    def configure(self, cluster: SeparateDisks) -> None:
+        cluster.settings = f'volumes {{ restic = "{RESTIC}" }}'
+
+    def test_the_snapshots_wait_for_the_return_of_the_volume(self) -> None:
+        home, target, taken = self.home(), self.next_peer(), self.shop.snapshot()
+        self.shop.add("second")
+        self.assertIn(f"stay on the disk of worker {home.id}",
+                      self.client(f"volume shop move {target.id}"))
+        self.shop.await_log("first move the volume back")
+        wait_for("a snapshot on the target", self.shop.snapshots)
+        wait_for("the deletion", lambda: self.holders() == [target.id])
+        self.client(f"volume shop move {home.id}")
+        self.assertEqual(self.shop.restore(taken).lines(), ["first"])
+
+
+class ThroughTheRepository(Case):
+    def configure(self, cluster: SeparateDisks) -> None:
+        cluster.peers[2].programs = release_programs("0.5.0")
+
+    def test_a_crash_at_each_step(self) -> None:
+        self.crash_at("beginning", "backup", "creation", "restore", "data", "commit")
+
     def test_no_call_fails_and_the_source_is_deleted(self) -> None:
         with self.writes(may_fail=False):
             for _ in range(3):
@@ -113,41 +166,6 @@ class Moves(Case):
         self.shop.await_rows("first")
         self.cluster.start()
         wait_for("the deletion", lambda: self.holders() == [home.id])
-
-    @contextlib.contextmanager
-    def stopped_at(self, step: str, source: Node, target: Node) -> Iterator[None]:
-        def has_directory() -> bool:
-            return Path(volumes_of(target), self.volume_id).exists()
-
-        with contextlib.ExitStack() as stack:
-            if step in ("backup", "restore"):
-                stack.enter_context(self.repository.held(step))
-            self.begin_move(target)
-            if step in ("backup", "restore"):
-                await_restic(source if step == "backup" else target, step)
-            elif step == "creation":
-                wait_for("the new directory", has_directory, interval_s=0.001)
-            elif step == "data":
-                wait_for("the data", lambda: list(volumes_of(target).glob("*/*/rows")),
-                         interval_s=0.001)
-            elif step == "commit":
-                wait_for("the commit", lambda: self.home() is target, interval_s=0.001)
-            yield
-
-    def test_a_crash_at_each_step(self) -> None:
-        steps = "beginning", "backup", "creation", "restore", "data", "commit"
-        with self.writes(may_fail=True):
-            for step, victim in itertools.product(steps, ("source", "target", "leader")):
-                source, target = self.home(), self.next_peer()
-                node = {"source": source, "target": target, "leader": self.cluster.leader()}[victim]
-                with self.stopped_at(step, source, target):
-                    node.kill()
-                self.cluster.start()
-                volume = self.await_move()
-                self.assertEqual((volume["worker"], volume.get("move_problem")), (target.id, None),
-                                 (step, victim))
-                wait_for("a write", lambda: self.shop.call("add?arrived").status == 200)
-                wait_for("the deletion", lambda: self.holders() == [target.id])
 
 
 class Losses(Case):

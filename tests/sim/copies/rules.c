@@ -291,6 +291,16 @@ static void check_marks(const struct jsl_arbiter_state *next)
 	}
 }
 
+/* Without snapshots, an import or a command sets the earlier data aside. */
+static void note_replaced(const struct jsl_arbiter_state *next)
+{
+	uint32_t dir = next->dirs[JSL_ARBITER_REPLACED];
+
+	if (dir != w.file.state.dirs[JSL_ARBITER_REPLACED])
+		w.ledger.replaced_ms =
+			next->causes[dir] != JSL_STEP_RELEASE ? w.now_ms : 0;
+}
+
 void rules_save(const struct jsl_arbiter_state *next)
 {
 	struct ledger *l = &w.ledger;
@@ -311,6 +321,7 @@ void rules_save(const struct jsl_arbiter_state *next)
 		l->is_in_doubt = false;
 		rules_acknowledge();
 	}
+	note_replaced(next);
 	if (!is_switch)
 		return;
 	if (w.takes_snapshots) {
@@ -372,4 +383,23 @@ void rules_move(void)
 		promise(w.ledger.good, 0);
 	w.ledger.is_halted = false;
 	w.ledger.good = dir_with(JSL_ARBITER_LIVE)->state;
+}
+
+void rules_send(unsigned state, bool shares_repository,
+		const struct jsl_arbiter_state *next)
+{
+	struct ledger *l = &w.ledger;
+
+	expect(w.worker.planner.view.arbiter.is_sealed &&
+		       state == dir_with(JSL_ARBITER_LIVE)->state,
+	       "V7: a stream ends while its source can still write");
+	expect(w.file.state.unsaved == 0,
+	       "V12: a move deletes a copy that has no snapshot");
+	expect(next->is_halted == l->is_halted, "V7: a move ends a halt");
+	expect(shares_repository || !l->is_halted,
+	       "V9: a move leaves the last good data behind");
+	expect(w.takes_snapshots || w.now_ms + HOUR >= l->replaced_ms + WEEK ||
+		       l->exported == dir_with(JSL_ARBITER_REPLACED)->state,
+	       "V11: a move deletes the data from before an import or a command");
+	l->replaced_ms = 0;
 }

@@ -287,6 +287,12 @@ void task_on_timer(enum timer t)
 			return;
 		}
 		jsl_planner_reached(p, w.now_ms, JSL_VOLUME_QUIET);
+		w.at_ms[t] = p->arbiter.running == JSL_STEP_SEND
+				     ? w.now_ms + between(1, 5 * SECOND)
+				     : UINT64_MAX;
+	} else if (p->arbiter.phase == JSL_ARBITER_QUIETING && t == TASK) {
+		trace("leader: seals the volume");
+		w.worker.is_moving = true;
 		w.at_ms[t] = UINT64_MAX;
 	} else if (error_of_repository(t) == -ETIMEDOUT &&
 		   w.now_ms < k->began_ms + TIMEOUT_MS) {

@@ -86,6 +86,8 @@ static struct jsl_planner_request request_for(enum act act)
 		r.makes = chance(85) ? JSL_KIND_MANUAL : JSL_KIND_PERIODIC;
 	} else if (act == MOVE) {
 		r.makes = JSL_KIND_MOVE;
+		r.step = chance(60) ? JSL_STEP_SEND : JSL_STEP_SNAPSHOT;
+		r.shares_repository = w.takes_snapshots && chance(80);
 	} else if (act == EXPORT) {
 		r.step = JSL_STEP_EXPORT;
 		r.source = sources[between(0, JSL_COUNT(sources) - 1)];

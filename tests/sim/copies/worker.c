@@ -189,6 +189,32 @@ static void arrive(uint32_t snapshot)
 	rules_move();
 }
 
+/* The target's import is left out. So is a target that has another repository. */
+static void take_over(bool shares_repository)
+{
+	const struct jsl_planner source = w.worker.planner;
+	unsigned state = dir_with(JSL_ARBITER_SPARE)->state;
+	static struct jsl_planner target;
+
+	jsl_planner_init(&target, w.now_ms, w.interval_ms, &JSL_ARBITER_STATE_INIT);
+	jsl_planner_inherit(&target, w.now_ms, 0);
+	jsl_planner_take_over(&target, w.now_ms, &source.arbiter.state,
+			      shares_repository ? &source.inventory : NULL);
+	rules_send(state, shares_repository, &target.arbiter.state);
+	if (w.takes_snapshots && !shares_repository)
+		return;
+	trace("worker: the volume has been sent");
+	worker_begin();
+	reset(&target.arbiter.state);
+	w.worker.planner.agenda = target.agenda;
+	w.worker.planner.inventory = target.inventory;
+	set_state(&w.dirs[0], state);
+	w.dirs[0].synced = state;
+	w.newest.revision++;
+	create_file();
+	rules_inherit();
+}
+
 void worker_crash(bool is_power_cut)
 {
 	struct jsl_planner *p = &w.worker.planner;
@@ -218,7 +244,7 @@ void worker_request(struct jsl_planner_request request)
 		return;
 	trace("user: requests step %d, kind %d, snapshot %u", request.step, request.makes,
 	      request.snapshot);
-	if (request.makes == JSL_KIND_MOVE)
+	if (request.makes == JSL_KIND_MOVE && request.step != JSL_STEP_SEND)
 		w.worker.is_moving = true;
 	else
 		jsl_planner_request(&w.worker.planner, request);
@@ -283,7 +309,9 @@ static void end(const struct jsl_planner_action *a)
 	if (a->request.makes != JSL_KIND_MOVE)
 		return;
 	w.worker.is_moving = false;
-	if (is_done && repository_find(a->step.id) != NULL)
+	if (is_done && a->step.kind == JSL_STEP_SEND)
+		take_over(a->request.shares_repository);
+	else if (is_done && repository_find(a->step.id) != NULL)
 		arrive(a->step.id);
 }
 
@@ -293,6 +321,7 @@ static void set_view(void)
 	const struct jsl_planner_view view = {
 		.arbiter = {.access =
 				    k->is_moving ? JSL_ARBITER_CLOSED : JSL_ARBITER_OPEN,
+			    .is_sealed = k->is_moving,
 			    .history = w.history,
 			    .newest = w.newest,
 			    .takes_snapshots = w.takes_snapshots,

@@ -93,7 +93,7 @@ struct worker {
 	uint64_t live_digest;
 	uint64_t judged_history; /* at the last list */
 	bool is_passing;	 /* the awaited save accepts the live data */
-	bool is_moving;
+	bool is_moving;		 /* the volume is sealed */
 };
 
 /* Until its time, a snapshot or an unsaved directory has the state, or the id exists. */
@@ -108,6 +108,7 @@ struct ledger {
 	bool is_halted;
 	bool is_in_doubt; /* a trial without an undo has not finished */
 	unsigned before_trial, before_halt, exported;
+	uint64_t replaced_ms; /* by an import or a command; 0: never */
 	struct promise promises[PROMISES];
 	size_t n_promises, n_tries;
 	uint64_t tries_ms[STATES]; /* of imports, restores and commands */
@@ -195,6 +196,9 @@ void rules_periodic(unsigned state);
 void rules_listed(void);
 void rules_inherit(void);
 void rules_move(void);
+/** A stream has brought @state to a target, which begins with @next. */
+void rules_send(unsigned state, bool shares_repository,
+		const struct jsl_arbiter_state *next);
 /** The user has asked for the loss of this snapshot. */
 void rules_forgive(const struct snapshot *s);
 /** True if @state is the last good one, and a command has ruined it since. */

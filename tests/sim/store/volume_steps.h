@@ -31,7 +31,8 @@ static struct disk {
 	bool keeps_id;	   /* also as a clone, as a worker of 0.5 does */
 	bool is_stuck, is_releasing;
 	const char *move_snapshot, *move_problem; /* the outcomes of its part in a move */
-	bool has_arrived;
+	uint64_t move_id;
+	bool is_caught_up, has_arrived;
 	struct dir {
 		uint64_t id, generation;
 		uint32_t size_mb;
@@ -59,7 +60,8 @@ static inline void follow_record(struct disk *d, const Store__Volume *v)
 	if (dir == d->dirs + d->n_dirs) {
 		if (v->state == JSL_VOLUME_STATE(CREATING))
 			add_dir(d, v, v->generation);
-		else if (v->move != NULL && v->move->snapshot != NULL &&
+		else if (v->move != NULL &&
+			 (v->move->snapshot != NULL || v->move->has_phase) &&
 			 v->move->target->disk == d->id)
 			add_dir(d, v, v->move->target->generation);
 		return;
@@ -88,6 +90,8 @@ static inline void report(struct sim_node *n, struct disk *d)
 		JSL_STORE_SET(u, used_bytes, d->used_bytes);
 		JSL_STORE_SET(u, is_releasing, d->is_releasing);
 		JSL_STORE_SET(u, has_arrived, d->has_arrived);
+		JSL_STORE_SET(u, is_caught_up, d->is_caught_up);
+		JSL_STORE_SET(u, move_id, d->move_id);
 		u->move_snapshot = (char *)d->move_snapshot;
 		u->move_problem = (char *)d->move_problem;
 	}

@@ -180,6 +180,19 @@ static int await_move(const struct client *c, const char *name, json_t *volume)
 	return 0;
 }
 
+/* @volume is from before the move. */
+static void mention_snapshots(const char *name, const json_t *volume)
+{
+	char worker[CLIENT_ID_MAX];
+
+	if (json_object_get(volume, "last_snapshot") == NULL ||
+	    strcmp(client_string(volume, "repository", ""), "local") != 0)
+		return;
+	client_complain("%s: the earlier snapshots stay on the disk of worker %s; to "
+			"restore one, first move the volume back",
+			name, client_id_text(json_object_get(volume, "worker"), worker));
+}
+
 int client_volume_move(const struct client *c, const struct client_line *line)
 {
 	json_auto_t *body = json_pack("{s:o}", "worker", parse_worker(line->words[3]));
@@ -189,8 +202,10 @@ int client_volume_move(const struct client *c, const struct client_line *line)
 		return CLIENT_EXIT_USAGE;
 	volume = client_volume_get(c, line->words[1]);
 	moving = volume != NULL ? post(c, volume, "/move", body, "id") : NULL;
-	return moving != NULL ? await_move(c, line->words[1], moving)
-			      : CLIENT_EXIT_CLUSTER;
+	if (moving == NULL)
+		return CLIENT_EXIT_CLUSTER;
+	mention_snapshots(line->words[1], volume);
+	return await_move(c, line->words[1], moving);
 }
 
 /* ---- restores ---- */

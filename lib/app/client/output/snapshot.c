@@ -126,7 +126,11 @@ static const char *activity_of(const json_t *volume)
 {
 	const json_t *move = json_object_get(volume, "move");
 	const char *state = client_string(volume, "state", "");
+	const char *phase = client_string(move, "phase", NULL);
 
+	if (phase != NULL)
+		return strcmp(phase, "copying") == 0 ? "copying to the new worker"
+						     : "sending the last changes";
 	if (move != NULL)
 		return json_is_string(json_object_get(move, "snapshot"))
 			       ? "restoring on the new worker"

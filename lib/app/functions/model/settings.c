@@ -2,6 +2,7 @@
 /* The settings of a version; see settings.h. */
 
 #include "app/functions/model/settings.h"
+#include "app/store/model/copies.h"
 #include "base/util.h"
 
 #define COPY(type, name) s.name = (type)e->name;
@@ -29,7 +30,8 @@ struct jsl_version_settings jsl_version_settings_of(const Store__Endpoint *e)
 	JSL_FIELDS_EACH_SETTING(COPY)
 	if (e->volume != NULL) {
 		s.volume = e->volume->id;
-		s.worker = e->volume->move == NULL ? e->volume->worker : JSL_NO_WORKER;
+		s.worker = jsl_volume_is_stopped(e->volume) ? JSL_NO_WORKER
+							    : e->volume->worker;
 	}
 	s.concurrency = (uint32_t)jsl_max(s.concurrency, 1);
 	/* A leader of 0.3 does not say who has `hosting`, except that servers need it. */

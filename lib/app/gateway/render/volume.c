@@ -87,11 +87,14 @@ static void add_snapshots(json_t **o, const Store__VolumeUsage *usage)
 
 static void add_move(json_t **o, const Store__Volume *v)
 {
+	const char *phase = jsl_volume_is_stopped(v) ? "finishing" : "copying";
+
 	if (v->move != NULL)
 		jsl_json_set(o, "move",
-			     json_pack("{s:o,s:s?}", "worker",
+			     json_pack("{s:o,s:s?,s:s*}", "worker",
 				       jsl_json_integer(v->move->worker), "snapshot",
-				       v->move->snapshot));
+				       v->move->snapshot, "phase",
+				       v->move->has_phase ? phase : NULL));
 	set_text(o, "move_problem", v->move_problem);
 }
 
@@ -162,7 +165,7 @@ json_t *jsl_render_volume(const Store__VolumeView *view)
 	add_usage(&o, view->usage);
 	if (view->has_lister)
 		jsl_json_set(&o, "repository", jsl_json_text(repository_of(view)));
-	if (v->move == NULL)
+	if (!jsl_volume_is_stopped(v))
 		set_text(&o, "problem", view->usage->problem);
 	if (view->is_old_copy)
 		mark_old_copy(&o, view);

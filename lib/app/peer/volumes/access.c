@@ -87,7 +87,7 @@ enum jsl_arbiter_access volume__access_of(struct peer_volume *v,
 			"directory of volumes, and the current data is on worker %" PRIu64
 			"; stop or upgrade the other worker",
 			worker, records->duplicate, record->worker);
-	if (record->move != NULL)
+	if (role == JSL_COPY_TARGET || jsl_volume_is_stopped(record))
 		return bar(v, JSL_ARBITER_CLOSED, "the volume is being moved");
 	if (record->state != STORE__VOLUME__STATE__READY || record->worker != worker)
 		return JSL_ARBITER_UNKNOWN;

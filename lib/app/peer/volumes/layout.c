@@ -290,24 +290,32 @@ static bool has_valid_roles(const Volume__File *file)
 	       seen == (1u << JSL_ARBITER_ROLES) - 1;
 }
 
-int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_file)
+Volume__File *volume_file_decode(uint8_t *bytes, size_t n, uint64_t id)
 {
 	jsl_autorelease Volume__File *file = NULL;
+	size_t len = n - CHECKSUM_BYTES;
+
+	if (n >= CHECKSUM_BYTES &&
+	    jsl_get_be64(bytes + len) == jsl_siphash(format_key, bytes, len))
+		file = jsl_store_unpack(&volume__file__descriptor,
+					(ProtobufCBinaryData){len, bytes});
+	if (file == NULL || file->record->id != id || !has_valid_roles(file))
+		return NULL;
+	return jsl_steal(&file);
+}
+
+int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_file)
+{
 	uint8_t bytes[STATE_MAX];
 	char path[PATH_MAX];
 	ssize_t n =
 		read_file(AT_FDCWD, path_of(disk, id, "", STATE, path), bytes, STATE_MAX);
-	size_t len;
 
-	if (n < (ssize_t)CHECKSUM_BYTES)
-		return n < 0 ? (int)n : -EBADMSG;
-	len = (size_t)n - CHECKSUM_BYTES;
-	if (jsl_get_be64(bytes + len) == jsl_siphash(format_key, bytes, len))
-		file = jsl_store_unpack(&volume__file__descriptor,
-					(ProtobufCBinaryData){len, bytes});
-	if (file == NULL || file->record->id != id || !has_valid_roles(file))
+	if (n < 0)
+		return (int)n;
+	*ret_file = volume_file_decode(bytes, (size_t)n, id);
+	if (*ret_file == NULL)
 		return -EBADMSG;
-	*ret_file = jsl_steal(&file);
 	/* After a kill, a power cut could still bring the previous state back. */
 	return sync_dir(path_of(disk, id, "", "", path));
 }

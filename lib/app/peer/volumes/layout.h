@@ -63,6 +63,8 @@ int volume_lock(const struct volume_disk *disk, uint64_t id, const char *name);
 
 /** Returns the bytes of a state file (given), or NULL without memory. */
 struct jsl_blob *volume_file_encode(const Volume__File *file);
+/** Returns the state file of the volume @id (given), or NULL if @bytes are damaged. */
+Volume__File *volume_file_decode(uint8_t *bytes, size_t n, uint64_t id);
 /**
  * Reads the state file, and makes it durable. *@ret_file has valid roles, and is given
  * even if only the sync fails. -EBADMSG: the file is damaged.

@@ -9,6 +9,14 @@
 #include "app/peer/volumes/volumes_int.h"
 #include "base/cleanup.h"
 
+#define KEEPS_LAST_GOOD                                                                 \
+	"only this worker has the data from before a failed release or an interrupted " \
+	"command; first restore that data, or deploy a version that starts"
+#define KEEPS_REPLACED                                                                  \
+	"it takes no snapshots, so the data from before the last import or command "    \
+	"would be lost; first save that data with `jsl-client volume NAME export FILE " \
+	"--data replaced`"
+
 void volumes__reply(const struct peer_volumes *all, uint64_t id,
 		    const Functions__VolumeReply *reply, struct jsl_stream *archive)
 {
@@ -31,8 +39,14 @@ void volumes__refuse(const struct peer_volumes *all, uint64_t id,
 
 void volume__send_archive(struct peer_volume *v, struct jsl_stream *archive)
 {
-	const Functions__VolumeReply reply = FUNCTIONS__VOLUME_REPLY__INIT;
+	Functions__VolumeReply reply = FUNCTIONS__VOLUME_REPLY__INIT;
+	jsl_autounref struct jsl_blob *state =
+		v->request.is_of_move ? volume__encode(v) : NULL;
 
+	if (state != NULL) {
+		JSL_STORE_SET(&reply, state, jsl_store_bytes(state));
+		JSL_STORE_SET(&reply, bytes, volume__used_bytes(v));
+	}
 	volumes__reply(v->all, v->request.id, &reply, archive);
 	v->request.id = 0;
 }
@@ -122,6 +136,10 @@ static struct failure failure_of(const struct peer_volume *v,
 			VOLUME_REPLY(BUSY),
 			"the store has been restored, so another cluster may need "
 			"this snapshot; first start the function in this cluster"};
+	case JSL_PLANNER_KEEPS_LAST_GOOD:
+		return (struct failure){VOLUME_REPLY(BUSY), KEEPS_LAST_GOOD};
+	case JSL_PLANNER_KEEPS_REPLACED:
+		return (struct failure){VOLUME_REPLY(BUSY), KEEPS_REPLACED};
 	default:
 		return (struct failure){VOLUME_REPLY(UNAVAILABLE),
 					obstacle != NULL ? obstacle : "it was cancelled"};
@@ -148,13 +166,18 @@ static void report_failure(struct peer_volume *v, const struct jsl_planner_actio
 void volume__end_request(struct peer_volume *v, const struct jsl_planner_action *end)
 {
 	bool has_succeeded = end->step.outcome == JSL_PLANNER_DONE;
+	const char *problem = has_succeeded ? NULL : failure_of(v, end).text;
 
-	if (!v->request.is_of_move && has_succeeded)
+	if (has_succeeded)
 		report_success(v, &end->step);
-	else if (!v->request.is_of_move)
+	else
 		report_failure(v, end);
-	else if (!end->request.is_cancelled)
-		volume__end_move(v, has_succeeded ? NULL : failure_of(v, end).text);
+	if (v->request.is_of_move && !end->request.is_cancelled) {
+		if (jsl_step_runs_restic(end->request.step))
+			volume__end_move(v, problem);
+		else
+			volume__end_stream(v, &end->step, problem);
+	}
 	jsl_stream_unref(v->request.archive);
 	v->request = (struct volume_request){0};
 }

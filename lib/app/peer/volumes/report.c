@@ -121,8 +121,11 @@ static void describe_snapshots(const struct peer_volume *v, Store__VolumeUsage *
 		JSL_STORE_SET(u, progress_bytes, v->step.bytes);
 		JSL_STORE_SET(u, progress_total, v->step.total_bytes);
 	}
+	if (v->move.is_caught_up)
+		JSL_STORE_SET(u, is_caught_up, true);
 	if (!v->move.has_ended || u->generation != v->record->generation)
 		return;
+	JSL_STORE_SET(u, move_id, jsl_volume_move_id(v->record));
 	u->move_snapshot = text_or_null(v->move.snapshot);
 	u->move_problem = text_or_null(v->move.problem);
 	JSL_STORE_SET(u, has_arrived, volume_is_arriving(v) && u->move_problem == NULL);
@@ -211,7 +214,7 @@ bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *v
 
 	p->code = JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE);
 	p->prevents_starts = true;
-	if (volume->move != NULL)
+	if (jsl_volume_is_stopped(volume))
 		return false;
 	if (v == NULL || v->record == NULL) {
 		snprintf(p->text, sizeof(p->text),

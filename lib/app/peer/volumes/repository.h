@@ -42,6 +42,13 @@ static inline bool volume_repositories_are_usable(const struct volume_repositori
 	return r->conf->volumes.snapshots && r->restic != NULL;
 }
 
+/** True if another worker, whose base has @hash, has the same repositories. */
+static inline bool volume_repositories_are_shared(const struct volume_repositories *r,
+						  uint64_t hash)
+{
+	return volume_repositories_are_usable(r) && hash != 0 && hash == r->hash;
+}
+
 /** Sets the fields of @report that describe the repositories. */
 void volume_repositories_describe(const struct volume_repositories *r,
 				  Store__DiskReport *report);

@@ -140,7 +140,9 @@ void peer_volumes_take(struct peer_volumes *all, const struct jsl_node_request *
 				 (ProtobufCBinaryData){query.len, (uint8_t *)query.data});
 	const char *obstacle;
 
-	if (q == NULL || (q->kind != KIND(LIST) && step_of(q) == JSL_STEP_NONE))
+	if (q != NULL && q->kind == KIND(SEND))
+		volumes__send(all, request->id, q);
+	else if (q == NULL || (q->kind != KIND(LIST) && step_of(q) == JSL_STEP_NONE))
 		volumes__refuse(all, request->id, VOLUME_REPLY(UNAVAILABLE),
 				"the worker cannot read the request");
 	else if ((obstacle = lack_of(all, q)) != NULL)

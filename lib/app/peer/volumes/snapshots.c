@@ -171,7 +171,9 @@ static void end_upkeep(struct peer_volume *v, const struct jsl_step *step)
 
 static void end_switch(struct peer_volume *v, const struct jsl_step *step)
 {
-	if (step->kind == JSL_STEP_IMPORT)
+	if (step->kind == JSL_STEP_IMPORT && v->request.is_of_move)
+		volume__note_arrival(v);
+	else if (step->kind == JSL_STEP_IMPORT)
 		volume__note(v, "an import has replaced the data of the volume");
 	else
 		volume__note(v, "the volume has the data of the snapshot %.*s",

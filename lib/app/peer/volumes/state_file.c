@@ -143,7 +143,7 @@ struct jsl_arbiter_state volume__state_of(const Volume__File *file)
 	return state;
 }
 
-static void decode_inventory(struct jsl_inventory *inv, const Volume__File *file)
+void volume__decode_inventory(struct jsl_inventory *inv, const Volume__File *file)
 {
 	*inv = (struct jsl_inventory){
 		.undo = {kind_of(file->undo_cause), file->undo_time, file->undo_id},
@@ -172,13 +172,14 @@ void volume__decode(struct peer_volume *v, Volume__File *file)
 
 	v->record = jsl_steal(&file->record);
 	v->writer.saved_generation = v->record->generation;
+	v->writer.saved_is_arriving = volume_is_arriving(v);
 	v->discarded_ms = file->discarded;
 	v->replaced_ms = file->replaced;
 	p->agenda.due_ms = file->snapshot_due;
 	p->agenda.extra_ms = file->extra_due;
 	p->agenda.verified_ms = file->verified;
 	p->agenda.digest = file->digest;
-	decode_inventory(&p->inventory, file);
+	volume__decode_inventory(&p->inventory, file);
 	jsl_planner_loaded(p, volume_now_ms(),
 			   file->repository == v->all->repositories.hash);
 }

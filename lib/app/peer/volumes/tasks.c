@@ -81,6 +81,16 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 	volumes__wake(v->all);
 }
 
+static void send_output(struct peer_volume *v)
+{
+	struct jsl_stream *archive =
+		v->task.running != NULL ? jsl_volume_task_stream(v->task.running) : NULL;
+
+	if (archive != NULL)
+		volume__send_archive(v, archive);
+	jsl_stream_unref(archive);
+}
+
 static void launch_mirror(struct peer_volume *v)
 {
 	char mirror[PATH_MAX], index[PATH_MAX];
@@ -91,23 +101,20 @@ static void launch_mirror(struct peer_volume *v)
 		       .mirror = volume_dir(&v->all->disk, v->id, v->task.order.mirror,
 					    mirror),
 		       .index = volume_dir(&v->all->disk, v->id, VOLUME_INDEX, index),
+		       .replicates = v->planner.arbiter.running == JSL_STEP_SEND,
 		       .on_step = on_step,
+		       .on_progress = on_progress,
 		       .on_end = on_end});
+	send_output(v);
 }
 
 static void launch_export(struct peer_volume *v)
 {
-	struct jsl_stream *archive;
-
 	launch(v, v->task.order.dir,
 	       (struct jsl_volume_task_opts){.kind = JSL_VOLUME_EXPORT,
 					     .compression = v->request.compression,
 					     .on_end = on_end});
-	if (v->task.running == NULL)
-		return;
-	archive = jsl_volume_task_stream(v->task.running);
-	volume__send_archive(v, archive);
-	jsl_stream_unref(archive);
+	send_output(v);
 }
 
 static void launch_backup(struct peer_volume *v)
@@ -130,6 +137,15 @@ static void launch_backup(struct peer_volume *v)
 		       .on_end = on_end});
 }
 
+static void on_caught_up(void *arg, enum jsl_volume_step step)
+{
+	struct peer_volume *v = arg;
+
+	(void)step;
+	v->move.is_caught_up = true;
+	volumes__wake(v->all);
+}
+
 static void launch_fill(struct peer_volume *v)
 {
 	bool restores = v->planner.step.kind == JSL_STEP_RESTORE;
@@ -140,8 +156,11 @@ static void launch_fill(struct peer_volume *v)
 		       .kind = restores ? JSL_VOLUME_RESTORE : JSL_VOLUME_IMPORT,
 		       .archive = v->request.archive,
 		       .snapshot = restores ? v->request.snapshot : NULL,
-		       .max_bytes =
-			       volume_is_arriving(v) ? 0 : v->record->size_mb * VOLUME_MB,
+		       .max_bytes = v->request.is_of_move
+					    ? v->request.max_bytes
+					    : v->record->size_mb * VOLUME_MB,
+		       .replicates = v->request.is_of_move && !restores,
+		       .on_step = on_caught_up,
 		       .on_progress = on_progress,
 		       .on_end = on_end});
 }

@@ -29,11 +29,9 @@ static void keep_record(struct peer_volume *v, const Store__Volume *record)
 	copy = jsl_store_copy(&record->base);
 	if (copy == NULL)
 		return;
-	if (v->record != NULL && v->record->generation != record->generation) {
-		if (v->request.is_of_move)
-			jsl_planner_cancel(&v->planner);
-		v->move = (struct volume_move){0};
-	}
+	if (v->record != NULL &&
+	    jsl_volume_move_id(v->record) != jsl_volume_move_id(record))
+		volume__forget_move(v);
 	jsl_store_release(v->record);
 	v->record = copy;
 	volume__mark_dirty(v);
@@ -116,6 +114,8 @@ static void set_view(struct peer_volume *v)
 {
 	struct jsl_planner_view view = {
 		.arbiter = {.access = v->access,
+			    .is_sealed = volume__is_sealed(v),
+			    .is_arriving = volume_is_arriving(v),
 			    .history = v->all->history,
 			    .newest = newest_revision(v)},
 		.is_barred = volume__obstacle_to(v, &v->request) != NULL,
@@ -124,6 +124,9 @@ static void set_view(struct peer_volume *v)
 		.version = served_version(v),
 		.size_bytes = v->record != NULL ? v->record->size_mb * VOLUME_MB : 0};
 
+	/* V7: after a crash, a lagging catalog would make a target receive again. */
+	if (v->writer.saved_is_arriving && v->access == JSL_ARBITER_OPEN)
+		view.arbiter.access = JSL_ARBITER_UNKNOWN;
 	view.arbiter.takes_snapshots =
 		volume_repositories_are_usable(&v->all->repositories) &&
 		!volume_is_arriving(v);
@@ -131,6 +134,15 @@ static void set_view(struct peer_volume *v)
 				volumes__free_bytes(v->all) / 2 > volume__used_bytes(v);
 	view.arbiter.is_mirror_oversized = !view.is_barred && is_mirror_oversized(v);
 	jsl_planner_set_view(&v->planner, volume_now_ms(), &view);
+}
+
+static bool takes_part_in_move(const struct peer_volume *v, const Store__Volume *record,
+			       enum jsl_copy_role role)
+{
+	if (record == NULL || record->move == NULL || v->is_unclaimed)
+		return false;
+	return v->access == JSL_ARBITER_CLOSED ||
+	       (role == JSL_COPY_CURRENT && !jsl_volume_is_stopped(record));
 }
 
 void volume__review_access(struct peer_volume *v, const Store__Volume *record)
@@ -148,10 +160,7 @@ void volume__review_access(struct peer_volume *v, const Store__Volume *record)
 		jsl_planner_inherit(&v->planner, volume_now_ms(), 0);
 	v->was_unclaimed =
 		v->is_unclaimed || (v->was_unclaimed && v->access != JSL_ARBITER_OPEN);
-	volume__review_move(v, v->access == JSL_ARBITER_CLOSED && !v->is_unclaimed &&
-					       record->move != NULL
-				       ? record
-				       : NULL);
+	volume__review_move(v, takes_part_in_move(v, record, role) ? record : NULL);
 	set_view(v);
 	if (was_barred && v->access == JSL_ARBITER_OPEN)
 		v->all->callbacks->on_reopen(v->all->arg, newest_revision(v).number);

@@ -57,6 +57,7 @@ static void free_volume(struct peer_volume *v)
 		peer_claim_drop(jsl_container_of(it, struct peer_claim, link));
 	jsl_order_remove(&v->all->by_id, v->id, v);
 	volume__stop_measuring(v);
+	volume__stop_asking(v);
 	jsl_volume_task_free(v->task.running);
 	jsl_volume_task_free(v->step.upkeep);
 	free(v->step.listed);
@@ -106,8 +107,11 @@ static void create_volume(struct peer_volumes *all, const Store__Volume *record)
 	v->record = jsl_steal(&own);
 	v->writer.is_dirty = true;
 	if (volume_is_arriving(v))
-		jsl_planner_inherit(&v->planner, volume_now_ms(),
-				    volume__snapshot_id(v->record->move->snapshot));
+		jsl_planner_inherit(
+			&v->planner, volume_now_ms(),
+			record->move->has_phase
+				? 0
+				: volume__snapshot_id(record->move->snapshot));
 }
 
 /* ---- the timer ---- */
@@ -133,6 +137,8 @@ static uint64_t advance(struct peer_volume *v, uint64_t now_us)
 			      find_record(jsl_catalog_volumes(v->all->catalog), v->id));
 	if (v->exists)
 		at_us = volume__act(v, now_us);
+	if (v->move.retry_us != 0)
+		at_us = jsl_min(at_us, v->move.retry_us);
 	if (v->is_doomed)
 		volume__destroy(v, now_us);
 	return jsl_min(at_us, volume__write(v, now_us));

@@ -38,6 +38,7 @@ struct volume_writer {
 	int err;		    /* of the last write */
 	uint64_t retry_us;
 	uint64_t generation, saved_generation; /* of the running write, and on the disk */
+	bool is_arriving, saved_is_arriving;   /* likewise */
 };
 
 /** The task that the arbiter has ordered, and the outcome of the last one. */
@@ -60,6 +61,7 @@ struct volume_size {
 struct volume_request {
 	uint64_t id;		    /* 0: the reply is sent, or nobody waits for it */
 	struct jsl_stream *archive; /* of an import */
+	uint64_t max_bytes;	    /* of the import of a move */
 	enum jsl_volume_compression compression;
 	bool is_of_old_copy, is_of_move;
 	char snapshot[JSL_SNAPSHOT_ID_MAX + 1]; /* to restore or to forget */
@@ -88,8 +90,14 @@ enum volume_fault {
 	VOLUME_FAULTS
 };
 
-/** The outcome of this directory's part in the move with its present generation. */
+/** This directory's part in the move of its record. */
 struct volume_move {
+	bool may_send; /* it is the source of a stream */
+	/* As the target of a stream. */
+	uint64_t request_id, retry_us; /* 0: none */
+	unsigned n_attempts;
+	bool is_caught_up, leaves_snapshots;
+
 	bool has_ended;
 	char snapshot[JSL_SNAPSHOT_ID_MIN + 1];
 	char problem[PEER_VOLUME_TEXT_MAX * 3 / 4];
@@ -208,6 +216,14 @@ void volume__review_access(struct peer_volume *v, const Store__Volume *record);
 /** Carry out the actions of the planner. Returns when to call this again. */
 uint64_t volume__act(struct peer_volume *v, uint64_t now_us);
 
+/* arrivals.c */
+/** Ask the source of the move of @record for its stream, unless that is not due. */
+void volume__ask_source(struct peer_volume *v, const Store__Volume *record);
+/** An attempt has failed. After too many, so has the move. */
+void volume__ask_later(struct peer_volume *v, const char *cause);
+void volume__stop_asking(struct peer_volume *v);
+void volume__note_arrival(const struct peer_volume *v);
+
 /* listings.c */
 /** Reply to the request @request_id with the snapshots of the volume @id. */
 void volumes__list(struct peer_volumes *all, uint64_t request_id, uint64_t id,
@@ -222,7 +238,17 @@ Store__Volume *volume__record_of_arrival(const Store__Volume *record, uint64_t d
 /** Begin or cancel the request of a move. @record is that of the catalog if it has a
  * move. */
 void volume__review_move(struct peer_volume *v, const Store__Volume *record);
-/** That request has ended. @problem is NULL after a success. */
+/** The record of @v is about to get another move, or none. */
+void volume__forget_move(struct peer_volume *v);
+/** As in struct jsl_arbiter_view. */
+bool volume__is_sealed(const struct peer_volume *v);
+/** The target of a move asks for its stream. */
+void volumes__send(struct peer_volumes *all, uint64_t request_id,
+		   const Functions__VolumeRequest *query);
+/** The request of a streamed move has ended. @problem is NULL after a success. */
+void volume__end_stream(struct peer_volume *v, const struct jsl_step *step,
+			const char *problem);
+/** This directory's part in the move has ended, likewise. */
 void volume__end_move(struct peer_volume *v, const char *problem);
 
 /* notify.c */
@@ -237,7 +263,7 @@ void volumes__reply(const struct peer_volumes *all, uint64_t id,
 		    const Functions__VolumeReply *reply, struct jsl_stream *archive);
 void volumes__refuse(const struct peer_volumes *all, uint64_t id,
 		     Functions__VolumeReply__Code code, const char *message);
-/** The archive of the export (borrowed) is ready to be read. */
+/** The archive of the export or the stream of the move (borrowed) is ready to be read. */
 void volume__send_archive(struct peer_volume *v, struct jsl_stream *archive);
 void volume__end_request(struct peer_volume *v, const struct jsl_planner_action *end);
 
@@ -268,6 +294,7 @@ void volume__end_step(struct peer_volume *v, const struct jsl_step *step);
 /** The bytes of the next state file (given), or NULL without memory. */
 struct jsl_blob *volume__encode(struct peer_volume *v);
 struct jsl_arbiter_state volume__state_of(const Volume__File *file);
+void volume__decode_inventory(struct jsl_inventory *inv, const Volume__File *file);
 /** Takes the rest of @file, including its record. */
 void volume__decode(struct peer_volume *v, Volume__File *file);
 

@@ -82,6 +82,7 @@ static void end(struct jsl_task *task)
 	}
 	w->err = 0;
 	w->saved_generation = w->generation;
+	w->saved_is_arriving = w->is_arriving;
 	v->exists = true;
 	v->is_removed = bytes == NULL;
 	if (!w->is_answer)
@@ -109,6 +110,7 @@ static int submit(struct peer_volume *v)
 		return -ENOMEM;
 	w->task = (struct jsl_task){.run = run, .end = end};
 	w->generation = v->is_doomed ? w->saved_generation : v->record->generation;
+	w->is_arriving = volume_is_arriving(v);
 	w->is_running = true;
 	w->is_dirty = false;
 	w->is_answer = w->is_awaited;

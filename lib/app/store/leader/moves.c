@@ -73,7 +73,26 @@ refuse(char why[JSL_STORE_TEXT_MAX], Store__Code code, const char *fmt, ...)
 	return code;
 }
 
-/* The target needs the space twice, because the first start there makes a mirror. */
+static bool can_stream(const struct jsl_store *s, const struct jsl_store_node *from,
+		       const struct jsl_store_node *to)
+{
+	return from != NULL && to != NULL && s->state.format >= JSL_STORE_FORMAT_0_6 &&
+	       from->format >= JSL_STORE_FORMAT_0_6 && to->format >= JSL_STORE_FORMAT_0_6;
+}
+
+/* V12: a volume does not leave a configured repository, which would end its backups. */
+static const char *repository_obstacle(const Store__DiskReport *from,
+				       const Store__DiskReport *to, bool streams)
+{
+	if (from->repository != 0 && from->repository != to->repository &&
+	    JSL_RULE(S50_REPOSITORY))
+		return "otherwise the volume would lose its snapshots";
+	if (from->repository == 0 && !streams)
+		return "without one, upgrade these workers and all voters to version 0.6";
+	return NULL;
+}
+
+/* The target needs the space twice, because its first snapshot makes a mirror. */
 Store__Code jsl_store__check_move(struct jsl_store *s, const Store__Volume *v,
 				  uint64_t to, uint64_t promised_bytes,
 				  char why[JSL_STORE_TEXT_MAX])
@@ -81,7 +100,9 @@ Store__Code jsl_store__check_move(struct jsl_store *s, const Store__Volume *v,
 	const struct jsl_store_node *n = jsl_order_get(&s->session.nodes.by_id, to);
 	const struct jsl_store_node *from = jsl_store__disk_worker(s, v->disk);
 	const Store__VolumeUsage *u = jsl_store__volume_usage(s, v);
-	const char *obstacle = jsl_store__target_obstacle(s, v, n, false);
+	bool streams = can_stream(s, from, n);
+	const char *obstacle = jsl_store__target_obstacle(
+		s, v, n, streams && !from->disk->has_repository);
 	uint64_t free_bytes;
 
 	if (obstacle != NULL)
@@ -92,13 +113,12 @@ Store__Code jsl_store__check_move(struct jsl_store *s, const Store__Volume *v,
 			      ", which is down or cannot use it; try again when that "
 			      "worker is back, or restore a snapshot with --accept-loss",
 			      v->worker);
-	if (from->disk->repository == 0 || from->disk->repository != n->disk->repository)
+	obstacle = repository_obstacle(from->disk, n->disk, streams);
+	if (obstacle != NULL)
 		return refuse(why, CONFLICT,
 			      "a move needs the same volumes { repository } on the "
-			      "workers %" PRIu64 " and %" PRIu64
-			      "; without one, export the volume, delete it, deploy the "
-			      "function again, and import the archive",
-			      v->worker, to);
+			      "workers %" PRIu64 " and %" PRIu64 "; %s",
+			      v->worker, to, obstacle);
 	free_bytes = n->disk->free_bytes - jsl_min(promised_bytes, n->disk->free_bytes);
 	if (free_bytes / 2 < u->used_bytes)
 		return refuse(why, CONFLICT,
@@ -122,6 +142,8 @@ void jsl_store__draft_move(struct jsl_store *s, const Store__Volume *v,
 	ret->move.accepts_loss = snapshot != NULL;
 	ret->move.snapshot = snapshot;
 	ret->move.changed_at = jsl_store__now(s);
+	if (snapshot == NULL && can_stream(s, jsl_store__disk_worker(s, v->disk), to))
+		JSL_STORE_SET(&ret->move, phase, JSL_MOVE_PHASE(COPYING));
 	ret->volume.move = &ret->move;
 	JSL_STORE_SET(&ret->volume, former_generation, v->generation);
 	ret->volume.generation = jsl_store__volume_id(s);
@@ -176,19 +198,55 @@ static void await_source(struct jsl_store *s, Store__Volume v)
 	}
 }
 
+static void finish_move(struct jsl_store *s, Store__Volume v)
+{
+	v.worker = jsl_store__disk_worker(s, v.move->target->disk)->node.id;
+	jsl_store__append_volume(s, JSL_STORE_COMMAND(FINISH_MOVE), v);
+}
+
 static void await_target(struct jsl_store *s, Store__Volume v)
 {
 	const Store__VolumeUsage *u = jsl_store__target_usage(s, &v);
 	uint64_t disk = v.move->target->disk;
 
-	if (u == NULL) {
+	if (u == NULL)
 		await_worker(s, &v, disk, v.move->worker);
-	} else if (u->move_problem != NULL) {
+	else if (u->move_problem != NULL)
 		abort_move(s, v, true, v.move->worker, u->move_problem);
-	} else if (u->has_arrived) {
-		v.worker = jsl_store__disk_worker(s, disk)->node.id;
-		jsl_store__append_volume(s, JSL_STORE_COMMAND(FINISH_MOVE), v);
-	}
+	else if (u->has_arrived)
+		finish_move(s, v);
+}
+
+static void seal_source(struct jsl_store *s, Store__Volume v)
+{
+	Store__VolumeMove next = *v.move;
+
+	next.phase = JSL_MOVE_PHASE(SEALED);
+	next.changed_at = jsl_store__now(s);
+	v.move = &next;
+	v.generation = jsl_store__volume_id(s);
+	jsl_store__append_volume(s, JSL_STORE_COMMAND(ADVANCE_MOVE), v);
+}
+
+/* The stream ends only after the source has stored its seal, so an arrival suffices. */
+static void await_stream(struct jsl_store *s, const Store__Volume *v)
+{
+	const Store__VolumeUsage *from = jsl_store__volume_usage(s, v);
+	const Store__VolumeUsage *to = jsl_store__target_usage(s, v);
+	bool is_sealed = jsl_volume_is_stopped(v);
+
+	if (is_sealed && to != NULL && to->has_arrived)
+		finish_move(s, *v);
+	else if (from == NULL || from->generation != v->generation)
+		await_worker(s, v, v->disk, v->worker);
+	else if (from->move_problem != NULL && from->move_id == jsl_volume_move_id(v))
+		abort_move(s, *v, true, v->worker, from->move_problem);
+	else if (to == NULL)
+		await_worker(s, v, v->move->target->disk, v->move->worker);
+	else if (to->move_problem != NULL)
+		abort_move(s, *v, true, v->move->worker, to->move_problem);
+	else if (!is_sealed && (to->is_caught_up || !JSL_RULE(S50_CAUGHT_UP)))
+		seal_source(s, *v);
 }
 
 /* L30: a lost entry may have ended the move either way. */
@@ -198,6 +256,8 @@ void jsl_store__advance_move(struct jsl_store *s, const Store__Volume *v)
 	    JSL_RULE(S50_LOSS))
 		abort_move(s, *v, false, v->move->worker,
 			   "the cluster has lost a part of its journal");
+	else if (v->move->has_phase)
+		await_stream(s, v);
 	else if (v->move->snapshot == NULL)
 		await_source(s, *v);
 	else

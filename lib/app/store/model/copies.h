@@ -15,6 +15,8 @@
 #define JSL_SNAPSHOT_EMPTY "empty"
 #define JSL_COPY_TEXT_MAX  352 /* bytes */
 
+#define JSL_MOVE_PHASE(name) STORE__VOLUME_MOVE__PHASE__##name
+
 enum jsl_copy_role {
 	JSL_COPY_UNKNOWN, /* it stays until an administrator decides */
 	JSL_COPY_CURRENT,
@@ -25,6 +27,19 @@ enum jsl_copy_role {
 /** What the record @v says about a directory with its id. */
 enum jsl_copy_role jsl_copy_role_of(const Store__Volume *v, uint64_t disk,
 				    uint64_t generation);
+
+/** True if no instance may run, because of a move. @v may be NULL. */
+static inline bool jsl_volume_is_stopped(const Store__Volume *v)
+{
+	return v != NULL && v->move != NULL &&
+	       (!v->move->has_phase || v->move->phase != JSL_MOVE_PHASE(COPYING));
+}
+
+/** Identifies the move of @v; 0: it has none. */
+static inline uint64_t jsl_volume_move_id(const Store__Volume *v)
+{
+	return v->move != NULL ? v->move->target->generation : 0;
+}
 
 /** The id by which users name the old @copy. A cloned disk has the same generations. */
 static inline uint64_t jsl_copy_id(const Store__Volume *copy)

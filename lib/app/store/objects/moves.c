@@ -18,7 +18,13 @@ static void add_obsolete(struct jsl_move_draft *d, Store__VolumeCopy *copy)
 	v->n_obsolete = n;
 }
 
-/* The new generation seals the source: no earlier record matches it any more. */
+/* After this, no earlier record matches the source any more. */
+static void seal(Store__Volume *v, uint64_t generation)
+{
+	JSL_STORE_SET(v, former_generation, v->generation);
+	v->generation = generation;
+}
+
 static bool begin(Store__Volume *v, const struct jsl_state *st, const Store__Command *c)
 {
 	const Store__Volume *by = c->volume;
@@ -31,15 +37,28 @@ static bool begin(Store__Volume *v, const struct jsl_state *st, const Store__Com
 	v->move_problem = NULL;
 	if (by->move->accepts_loss)
 		return c->owner == JSL_STATE_ADMIN;
-	JSL_STORE_SET(v, former_generation, v->generation);
-	v->generation = by->generation;
+	if (jsl_volume_is_stopped(v))
+		seal(v, by->generation);
 	return true;
+}
+
+static bool advance(Store__Volume *v, const Store__Volume *by)
+{
+	bool is_due = v->move->has_phase ? !jsl_volume_is_stopped(v)
+					 : v->move->snapshot == NULL;
+
+	if (v->move->has_phase && JSL_RULE(S50_SEAL))
+		seal(v, by->generation);
+	v->move = by->move;
+	return is_due;
 }
 
 static bool finish(struct jsl_move_draft *d, const Store__Volume *by)
 {
 	Store__Volume *v = &d->volume;
 	const Store__VolumeMove *m = v->move;
+	bool is_due = m->has_phase ? jsl_volume_is_stopped(v) || !JSL_RULE(S50_SERVING)
+				   : m->snapshot != NULL;
 
 	store__volume_copy__init(&d->source);
 	d->source.disk = v->disk;
@@ -51,7 +70,7 @@ static bool finish(struct jsl_move_draft *d, const Store__Volume *by)
 	v->has_former_generation = false;
 	v->worker = by->worker;
 	v->move = NULL;
-	return m->snapshot != NULL;
+	return is_due;
 }
 
 static bool delete_copy(struct jsl_move_draft *d, const Store__Volume *by)
@@ -101,10 +120,8 @@ bool jsl_move_draft(struct jsl_move_draft *d, const struct jsl_state *st,
 		return false;
 	if (c->kind == JSL_STORE_COMMAND(FINISH_MOVE))
 		return finish(d, by);
-	if (c->kind == JSL_STORE_COMMAND(ADVANCE_MOVE)) {
-		v->move = by->move;
-		return now->move->snapshot == NULL;
-	}
+	if (c->kind == JSL_STORE_COMMAND(ADVANCE_MOVE))
+		return advance(v, by);
 	if (by->n_obsolete > 0)
 		add_obsolete(d, now->move->target);
 	v->move = NULL;

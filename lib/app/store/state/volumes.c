@@ -125,7 +125,7 @@ static bool has_sound_move(const Store__Volume *v)
 	return jsl_volume_is_attached(v) && v->state == JSL_VOLUME_STATE(READY) &&
 	       jsl_copy_role_of(v, m->target->disk, m->target->generation) ==
 		       JSL_COPY_TARGET &&
-	       (m->snapshot != NULL ? jsl_is_recovery_source(m->snapshot)
+	       (m->snapshot != NULL ? jsl_is_recovery_source(m->snapshot) && !m->has_phase
 				    : !m->accepts_loss);
 }
 
