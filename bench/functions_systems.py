@@ -4,6 +4,8 @@
 import glob
 from pathlib import Path
 
+import fixture
+import hosts
 import lab
 from fixture import BIN, Client, read_proc, wait_for, with_descendants
 from fixture.jdks import prefix_for
@@ -143,3 +145,34 @@ class Cluster(Server):
         self.ok("PATCH", f"/functions/{name}", {"force": True})
         wait_for("the instances to stop",
                  lambda: not self.ok("GET", f"/functions/{name}/instances").json["instances"])
+
+
+class OwnDirectories(fixture.Cluster):
+    """Each node has its own data directory, so that each peer takes volumes."""
+
+    def arguments(self, node: fixture.Node) -> list[str]:
+        arguments = super().arguments(node)
+        arguments[arguments.index("--data-dir") + 1] = str(self.dir / node.name)
+        return arguments
+
+
+class Machines(Cluster):
+    """Two hosts with a peer and a gateway each. This is a client of the first gateway."""
+
+    def __init__(self, settings: str) -> None:
+        self.hosts, processes, token = hosts.Hosts(2), lab.Lab(), "t" * 32
+        cluster = OwnDirectories(1, 2, settings, secret=True, token=token,
+                                 directory=Path(processes.dir), spawn=processes.start)
+        cluster.add_peer("vote = no")
+        for host, nodes in enumerate(zip(cluster.peers, cluster.gateways), 1):
+            for node in nodes:
+                node.host, node.prefix = self.hosts.address(host), self.hosts.inside(host)
+            nodes[1].http_host = nodes[1].host
+        self.fixture = cluster.start()
+        Server.__init__(self, cluster.gateway.http_port, processes)
+        self.address, self.token = cluster.gateway.http, token
+        self.nodes, self.peers = cluster.nodes, cluster.peers
+
+    def close(self) -> None:
+        super().close()
+        self.hosts.close()

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""One machine through a restart and through overload.
+"""One machine through a restart and through overload, and two machines that share the work.
 
-    machine.py [-n ROUNDS] [-i SECONDS] [PART...]      (15 rounds of 2 s; all parts)
+    machine.py [-n ROUNDS] [-i SECONDS] [--mb MB] [--moves COUNT] [PART...]
+                                        (15 rounds of 2 s, 1024 MB, 3 moves; all parts)
 
 Run by make bench-machine; needs wrk and Maven. The parts:
 
@@ -12,6 +13,14 @@ Run by make bench-machine; needs wrk and Maven. The parts:
     overload  the responses that reach impatient clients, who send twice the capacity
     warm      the rate of warm calls beside the previous release. JSL_PREVIOUS must name a build of
               it with the same compiler flags
+    move      the longest time between two responses to a polling client, during a move of a volume
+              with a file of --mb, and during a stop and start of plain Java. 1 % of the file
+              changes when the move has begun, and single pages until the server stops. This part
+              needs five times --mb in $TMPDIR
+    entry     the rate of calls through the gateway of the machine that runs the function, and
+              through the gateway of the other machine
+
+The machines of the last two parts are network namespaces, and share a cluster secret.
 """
 
 import argparse
@@ -21,12 +30,15 @@ import shutil
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any, Callable
 
+import hosts
 import lab
+import volumes
 import wrk
 from fixture import Client, expect, release_programs, wait_for
 from functions import parse_arguments, run_isolated, timed_ms, verdict
-from functions_systems import HANDLER, Cluster
+from functions_systems import HANDLER, Cluster, Machines
 from services import SPRING_HEAP_MB, SPRING_IN_MEMORY, SPRING_PATH, spring_jar, upload
 
 CORES = len(os.sched_getaffinity(0))
@@ -117,20 +129,21 @@ def overload(_args: argparse.Namespace) -> None:
         verdict("goodput / capacity", served / capacity, 0.8, 0.95)
 
 
-def warm(args: argparse.Namespace) -> None:
-    def rate(url: str, seconds: int) -> float:
-        figures = wrk.run(seconds, 64, url)
-        expect(not figures["failed"], "requests have failed")
-        return figures["rate"]
+def call_rate(url: str, seconds: int) -> float:
+    figures = wrk.run(seconds, 64, url)
+    expect(not figures["failed"], "requests have failed")
+    return figures["rate"]
 
+
+def warm(args: argparse.Namespace) -> None:
     if "JSL_PREVIOUS" not in os.environ:
         lab.say("the part warm needs JSL_PREVIOUS")
         return
     clusters = [Cluster(1, programs=release_programs()), Cluster(1)]
     urls = [cluster.url(cluster.deploy("hello")) for cluster in clusters]
     for url in urls:
-        rate(url, WARM_UP_S)
-    rounds = [[rate(url, args.i) for url in urls] for _ in range(args.n)]
+        call_rate(url, WARM_UP_S)
+    rounds = [[call_rate(url, args.i) for url in urls] for _ in range(args.n)]
     for cluster in clusters:
         cluster.close()
     lab.row("", "previous", "current")
@@ -138,15 +151,73 @@ def warm(args: argparse.Namespace) -> None:
     verdict("rate / previous", lab.percentile([new / old for old, new in rounds], 50), 0.95, 1)
 
 
-PARTS = {"restart": restart, "overload": overload, "warm": warm}
+def has_hosts(part: str) -> bool:
+    if why := hosts.missing():
+        lab.say(f"the part {part} is skipped: {why}")
+    return not why
+
+
+def move(args: argparse.Namespace) -> None:
+    def volume() -> Any:
+        return cluster.ok("GET", "/volumes/notes").json
+
+    def move_volume() -> None:
+        target = 3 - volume()["worker"]
+        wait_for("the start of the move", lambda: cluster.send(
+            "POST", "/volumes/notes/move", {"worker": target}).status == 202)
+        volumes.order(function, "change", args.mb * volumes.MB // volumes.PAGE // 100)
+        moved = wait_for("the end of the move", volume, lambda v: "move" not in v, timeout_s=600)
+        expect(moved["worker"] == target, f"the move has failed: {moved}")
+
+    def measure(system: volumes.System, action: Callable[[], None]) -> tuple[float, float]:
+        volumes.order(system, "keep-changing", volumes.CHANGE_PAUSE_MS)
+        return volumes.longest_gap_ms(system, action, 0.5)
+
+    if not has_hosts("move"):
+        return
+    cluster, plain = Machines(volumes.SETTINGS), volumes.Plain()
+    function = volumes.Function(cluster, "notes", args.mb)
+    for system in plain, function:
+        volumes.order_in_batches(system, "append", args.mb, volumes.BATCH_MB)
+    rounds = [(measure(plain, plain.release)[0], *measure(function, move_volume))
+              for _ in range(args.moves)]
+    plain.close()
+    cluster.close()
+    names = volumes.PLAIN, volumes.JSL, "jsl, the whole move"
+    ms = volumes.print_medians(f"ms without a response, {args.mb} MB",
+                               {name: [r[i] for r in rounds] for i, name in enumerate(names)})
+    verdict("held calls / stop and start", ms[volumes.JSL] / ms[volumes.PLAIN], 3, 1.3, most=True)
+
+
+def entry(args: argparse.Namespace) -> None:
+    if not has_hosts("entry"):
+        return
+    cluster = Machines("runner { archive = no } volumes { snapshots = no }")
+    path = cluster.deploy("hello", volume="data", volume_mb=1)  # which keeps it on one machine
+    home = cluster.ok("GET", "/volumes/hello").json["worker"]
+    urls = [cluster.fixture.gateways[i].client.url(path) for i in (home - 1, 2 - home)]
+    for url in urls:
+        call_rate(url, 2 * args.i)
+    rounds = [[call_rate(url, args.i) for url in urls] for _ in range(args.n)]
+    cluster.close()
+    lab.row("", "its machine", "the other")
+    lab.row("calls a second", *(f"{lab.percentile(rates, 50):.0f}" for rates in zip(*rounds)))
+    verdict("the other machine / its machine",
+            lab.percentile([other / own for own, other in rounds], 50), 0.6, 0.9)
+
+
+PARTS = {"restart": restart, "overload": overload, "warm": warm, "move": move, "entry": entry}
 
 
 def main() -> int:
-    args = parse_arguments(PARTS, n=15)
+    args = parse_arguments(PARTS, n=15, mb=1024, moves=3)
     if not shutil.which("wrk"):
         print("skipped: no wrk")
         return 0
-    spring_jar()  # while Maven still has a network
+    if "restart" in args.parts:
+        spring_jar()  # while Maven still has a network
+    if "move" in args.parts:
+        volumes.sqlite_jar()
     return run_isolated(PARTS, args)
 
 

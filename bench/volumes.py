@@ -168,9 +168,9 @@ def commits(args: argparse.Namespace) -> None:
     verdict("commits on a volume / plain Java", rate[JSL] / rate[PLAIN], 0.9, 1)
 
 
-def time_release(system: System, mb: int, has_health_path: bool,
-                 keeps_writing: bool) -> tuple[float, float]:
-    """Returns the longest gap between two responses, and the duration of the release, in ms."""
+def longest_gap_ms(system: System, action: Callable[[], object],
+                   rest_s: float) -> tuple[float, float]:
+    """Returns the longest gap between two responses, and the duration of the action."""
     def poll() -> None:
         response = system.call("/")
         if response.status == 200:
@@ -179,13 +179,18 @@ def time_release(system: System, mb: int, has_health_path: bool,
             expect(isinstance(system, Plain), f"a call has failed: {response!r:.2000}")
 
     responses_us: list[int] = []
+    with repeating(poll, POLL_S):
+        wait_for("the first response", lambda: responses_us)
+        duration_ms = timed_ms(action, rest_s)
+    return max(b - a for a, b in itertools.pairwise(responses_us)) / 1000, duration_ms
+
+
+def time_release(system: System, mb: int, has_health_path: bool,
+                 keeps_writing: bool) -> tuple[float, float]:
     order(system, "change", mb * MB // PAGE // 100)
     if keeps_writing:
         order(system, "keep-changing", CHANGE_PAUSE_MS)
-    with repeating(poll, POLL_S):
-        wait_for("the first response", lambda: responses_us)
-        duration_ms = timed_ms(lambda: system.release(has_health_path), SETTLE_S)
-    return max(b - a for a, b in itertools.pairwise(responses_us)) / 1000, duration_ms
+    return longest_gap_ms(system, lambda: system.release(has_health_path), SETTLE_S)
 
 
 def release(args: argparse.Namespace) -> None:
