@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # shellcheck shell=sh disable=SC2154
 # Drafts Caddy's configuration in the directory $drafts, and changes no other file. The variables
-# and the function fail come from jsl-setup.
+# and the functions complain and fail come from jsl-setup.
 
 # Caddy would read the certificate only after its configuration has been replaced.
 check_certificate() {
@@ -35,6 +35,7 @@ draft_sites() {
 		echo "# Domain: $domain"
 		sed -e '1,/^}/d' -e "s/127\.0\.0\.1:8888/$http/" \
 			-e "s/^jsl\.example\.org {/$domain {${internal_ca:+\\n\\ttls internal}/" \
+			-e "s|^http://jsl\.example\.org {|http://$domain {|" \
 			-e "s/^\ttls {/\ttls ${internal_ca:+internal }{/" "$helpers/Caddyfile"
 		[ -z "$functions_cert" ] || wildcard_site
 	} >"$drafts/sites.caddy"
@@ -69,12 +70,36 @@ draft_caddyfile() {
 	fi
 	# At the default address, every local user could reroute requests that carry the admin token.
 	sed '/^}/q' "$draft" | grep -q '^\s*admin\s' || add_global_option "admin unix/$admin_socket"
+	yield_site "http://$domain" "$domain:80" "http://$domain:80"
+	yield_site http:// :80 http://:80
 }
 
+# adapt_drafts [SITE]: prints Caddy's errors for the drafts, with a further empty site if one is given.
 # The copy is in Caddy's directory because of relative imports.
-check_caddyfile() {
+adapt_drafts() {
 	sed "s|^import $etc/jsl/|import $drafts/|" "$drafts/Caddyfile" >"$caddyfile.jsl-check"
-	errors=$(caddy adapt --adapter caddyfile --config "$caddyfile.jsl-check" 2>&1 >/dev/null) ||
+	[ $# = 0 ] || printf '\n%s {\n}\n' "$1" >>"$caddyfile.jsl-check"
+	{ caddy adapt --adapter caddyfile --config "$caddyfile.jsl-check" >/dev/null; } 2>&1
+}
+
+# yield_site SITE OTHER_SPELLING...: leaves out one of jsl's sites for port 80 if the operator has
+# that site too. Caddy is asked, because the operator's site may be in an imported file.
+yield_site() {
+	cp "$drafts/sites.caddy" "$drafts/all-sites"
+	sed -i "\\|^$1 {\$|,/^}/d" "$drafts/sites.caddy"
+	for site; do
+		adapt_drafts "$site" | grep -q 'ambiguous site definition' || continue
+		grep -q '^\s*import jsl_challenges' "$drafts/Caddyfile" ||
+			complain "warning: your site '$site' in $caddyfile keeps other machines from" \
+				"obtaining certificates. Before you add a machine, write" \
+				"'import jsl_challenges' into that site, and move '$import' above it."
+		return 0
+	done
+	cp "$drafts/all-sites" "$drafts/sites.caddy"
+}
+
+check_caddyfile() {
+	errors=$(adapt_drafts) ||
 		fail "Caddy rejects $caddyfile together with the sites for $domain," \
 			"so nothing was changed. $(printf %s "$errors" | tail -n 1)"
 }

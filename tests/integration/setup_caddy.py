@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from fixture import SOURCE, wait_for
+from fixture import SOURCE, Client, wait_for
 from fixture.process import Process
 from fixture.proxies import HttpsClient, create_certificate, find_program, isolate_network
 
@@ -24,6 +24,7 @@ http://:8888 {
 }
 """
 SCRIPT = """fail() { echo "$*" >&2; exit 1; }
+complain() { echo "$*" >>"$etc/warnings"; }
 . "$helpers/setup/caddy.sh"
 check_certificate
 draft_sites
@@ -85,6 +86,24 @@ class Drafts(unittest.TestCase):
         self.assertIn("admin unix/", first)
         for own in first, first.replace(f"unix/{self.dir}/admin", "localhost:2019"):
             self.assertEqual(self.draft(own), own)
+
+    def test_an_unknown_challenge_goes_to_the_gateway(self) -> None:
+        self.draft(OWN_SITES.replace("gateway", '"{header.JSL-Domain} {uri}"').replace(
+            "respond", "respond / gateway\nrespond"))
+        self.start_caddy()
+        for host in "jsl.test", "custom.test":
+            client = Client("127.0.0.1:80", Host=host)
+            self.assertEqual(client.ok("GET", "/x/../.well-known/acme-challenge/a_-0?b").text,
+                             f"{host} /acme-challenge/a_-0")
+            self.assertEqual(client.send("GET", "/a?b").headers["Location"], f"https://{host}/a?b")
+        self.assertFalse((self.dir / "warnings").exists())
+
+    def test_the_operator_keeps_a_site_for_port_80(self) -> None:
+        (self.dir / "more").write_text(":80, http://jsl.test {\nrespond own\n}\n")
+        self.draft(f"{OWN_SITES}import {self.dir}/jsl/*.caddy\nimport {self.dir}/more\n")
+        self.assertIn("'import jsl_challenges'", (self.dir / "warnings").read_text())
+        self.start_caddy()
+        self.assertEqual(Client("127.0.0.1:80", Host="custom.test").ok("GET", "/").text, "own")
 
     def test_a_wrong_certificate_or_key_is_refused(self) -> None:
         create_certificate(self.dir / "jsl", "other.test")

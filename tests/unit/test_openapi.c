@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "../lib/suite.h"
+#include "app/gateway/admin/machines.h"
 #include "app/gateway/functions/captures.h"
 #include "app/gateway/functions/command.h"
 #include "app/gateway/functions/function_logs.h"
@@ -376,6 +377,7 @@ START_TEST(has_the_queries)
 	check_query(jsl_fields_rollout, operation("get", "/functions/{name}/rollout"));
 	check_query(jsl_fields_export, operation("get", "/volumes/{name}/export"));
 	check_query(jsl_fields_snapshots, operation("get", "/volumes/{name}/snapshots"));
+	check_query(jsl_fields_remove_machine, operation("delete", "/machines/{id}"));
 	json_decref(document);
 }
 END_TEST

@@ -48,6 +48,8 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/files/upload.c %D%/files/upload.h \
 	%D%/functions/aliases.c %D%/functions/aliases.h \
 	%D%/functions/captures.c %D%/functions/captures.h \
+	%D%/functions/challenge_fetch.c %D%/functions/challenge_fetch.h \
+	%D%/functions/challenges.c %D%/functions/challenges.h \
 	%D%/functions/command.c %D%/functions/command.h \
 	%D%/functions/deploy.c %D%/functions/deploy.h \
 	%D%/functions/domains.c %D%/functions/domains.h \

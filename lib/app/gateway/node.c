@@ -13,6 +13,7 @@
 #include <sys/resource.h>
 
 #include "app/daemon/notify.h"
+#include "app/functions/model/message.h"
 #include "app/gateway/gateway.h"
 #include "app/gateway/invoke/invoker.h"
 #include "app/gateway/invoke/services.h"
@@ -43,9 +44,8 @@ static void on_service(void *arg, const struct jsl_service_event *event)
 }
 
 /* W22. A failed reply cancels both streams, which closes the connection. */
-static void on_request(void *arg, const struct jsl_node_request *request)
+static void accept_service(struct gateway_node *n, const struct jsl_node_request *request)
 {
-	struct gateway_node *n = arg;
 	const struct jsl_gossip_entry *worker =
 		jsl_node_member(n->node, request->from.id);
 	struct jsl_addr from = worker != NULL ? worker->addr : (struct jsl_addr){0};
@@ -57,6 +57,30 @@ static void on_request(void *arg, const struct jsl_node_request *request)
 	(void)jsl_node_reply_stream(n->node, request->id, data, output);
 	jsl_stream_unref(output);
 	jsl_blob_unref(data);
+}
+
+/* Without a reverse proxy on this machine, its port 80 belongs to something else. */
+static bool is_entry(const struct jsl_conf_node *self)
+{
+	for (size_t i = 0; i < self->proxies.n; i++)
+		if (strncmp(self->proxies.items[i], "127.", strlen("127.")) == 0)
+			return true;
+	return false;
+}
+
+/* The gateway's own request is for a challenge that its proxy has already denied. */
+static void on_request(void *arg, const struct jsl_node_request *request)
+{
+	struct gateway_node *n = arg;
+	const struct jsl_conf_node *self = n->owner->self;
+
+	if (jsl_message_kind(request->data) != JSL_MESSAGE_CHALLENGE)
+		accept_service(n, request);
+	else if (is_entry(self) && request->from.id != self->id &&
+		 !jsl_machine_is_removed(jsl_gateway__machine(n->gateway)))
+		jsl_challenge_fetch(&n->fetcher, request);
+	else
+		(void)jsl_node_reply(n->node, request->id, NULL);
 }
 
 /* Tokens or a certificate that cannot be used leave the old ones in their place. */
@@ -160,12 +184,15 @@ int gateway_node_init(struct gateway_node *n, struct daemon_node *owner,
 	opts->on_service = on_service;
 	opts->service_arg = n;
 	opts->features |= JSL_FEATURE_SERVICES;
+	if (is_entry(owner->self))
+		opts->features |= JSL_FEATURE_CHALLENGES;
 	opts->on_request = on_request;
 	opts->request_arg = n;
 	r = jsl_node_new(&n->node, opts, errmsg, sizeof(errmsg));
 	if (r < 0)
 		return fail(n, r, errmsg);
 	owner->node = n->node;
+	jsl_challenge_fetcher_init(&n->fetcher, owner->daemon->base, n->node);
 	return listen_http(n);
 }
 
@@ -175,6 +202,7 @@ void gateway_node_deinit(struct gateway_node *n)
 		event_free(n->stop_timer);
 	jsl_gateway_free(n->gateway);
 	n->gateway = NULL;
+	jsl_challenge_fetcher_deinit(&n->fetcher);
 	jsl_node_free(n->node);
 }
 

@@ -9,6 +9,7 @@
 
 #include "app/daemon/daemon.h"
 #include "app/gateway/core/gateway_int.h"
+#include "app/gateway/functions/challenge_fetch.h"
 
 /* The stages of a stop (W27). */
 enum gateway_stage {
@@ -22,6 +23,7 @@ struct gateway_node {
 	struct daemon_node *owner;
 	struct jsl_node *node;
 	struct jsl_gateway *gateway;
+	struct jsl_challenge_fetcher fetcher;
 	bool is_managed; /* a service manager has got the listener */
 
 	/* While the gateway stops. */

@@ -23,6 +23,7 @@
 #include "app/gateway/files/files.h"
 #include "app/gateway/functions/aliases.h"
 #include "app/gateway/functions/captures.h"
+#include "app/gateway/functions/challenges.h"
 #include "app/gateway/functions/command.h"
 #include "app/gateway/functions/deploy.h"
 #include "app/gateway/functions/domains.h"
@@ -128,6 +129,8 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_POST, "/grade-sheet", JSL_HTTP_KEYS, .api = jsl_api_grade_sheet},
 	{JSL_HTTP_GET, "/known-host", JSL_HTTP_PUBLIC, .api = jsl_api_known_host,
 	 .looks_up = true},
+	{JSL_HTTP_GET, "/acme-challenge/{token}", JSL_HTTP_PUBLIC,
+	 .api = jsl_api_challenge},
 	{JSL_HTTP_POST, "/files", JSL_HTTP_KEYS, .api = jsl_api_upload,
 	 .takes_file = true},
 	{JSL_HTTP_GET, "/files/{sha256}", JSL_HTTP_KEYS, .api = jsl_api_download},

@@ -43,7 +43,8 @@ class Examples(unittest.TestCase):
             name, example = parameter["name"], parameter["example"]
             api.check(example, parameter["schema"])
             if parameter["in"] == "path":
-                path = path.replace("{%s}" % name, self.job if name == "id" else example)
+                path = path.replace("{%s}" % name,
+                                    self.job if path.startswith("/jobs/") else str(example))
             elif parameter["in"] == "query":
                 path += ("&" if "?" in path else "?") + f"{name}={example}"
             else:
@@ -59,7 +60,9 @@ class Examples(unittest.TestCase):
             answer = api.send(method, path, body, Content_Type=media, **headers)
             if (method, path) == ("POST", "/voters"):
                 self.assertIn(b"change-voters", answer.body)  # which --dev does not allow
-            elif path.startswith("/known-host"):
+            elif method != "GET" and path.startswith(("/machines", "/invitations")):
+                self.assertIn("change-voters", answer.body["detail"])  # see ../machines
+            elif path.startswith(("/known-host", "/acme-challenge/")):
                 self.assertIn("trusted-proxies", answer.body["detail"])  # --dev has none
             elif path.endswith("/exec"):
                 self.assertIn("as a job", answer.body["detail"])  # see exec_and_services.py

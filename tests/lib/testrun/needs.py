@@ -10,6 +10,7 @@ LIBRARIES = "/usr/lib/*"
 
 # For each need its Debian packages, each with a program or file that shows that it is installed.
 NEEDS: dict[str, dict[str, str]] = {
+    "apprise": {"apprise": "apprise"},
     "aws": {"awscli": "/usr/bin/aws", "python3-boto3": "/usr/lib/python3/dist-packages/boto3"},
     "btrfs": {"btrfs-progs": "mkfs.btrfs"},
     "caddy": {"caddy": "caddy"},
@@ -31,6 +32,7 @@ NEEDS: dict[str, dict[str, str]] = {
     "maven": {"maven": "mvn"},
     "nginx": {"nginx": "nginx"},
     "npm": {"npm": "npm"},
+    "pebble": {"iproute2": "ip", "pebble": "pebble"},
     "postgresql": {"postgresql": "/usr/lib/postgresql/*/bin/initdb"},
     "qemu": {"arch-test": "arch-test", "binfmt-support": "update-binfmts", "e2fsprogs": "mkfs.ext4",
              "mmdebstrap": "mmdebstrap", "openssh-client": "ssh",

@@ -32,6 +32,7 @@ enum jsl_message_kind {
 	JSL_MESSAGE_COMMAND, /* likewise, with a CommandRequest and a CommandReply */
 	JSL_MESSAGE_CAPTURE, /* likewise, with a CaptureRequest and a CaptureReply */
 	JSL_MESSAGE_ACCESS,  /* AccessLines follow, and the reply is empty */
+	JSL_MESSAGE_CHALLENGE, /* between gateways; see challenge_fetch.h */
 };
 
 /** The fields of a call that the router sets each time that it sends the call. */

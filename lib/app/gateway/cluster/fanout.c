@@ -77,6 +77,7 @@ static void ask(struct jsl_fanout *f, uint64_t worker)
 
 int jsl_fanout_start(const struct jsl_fanout_opts *opts, struct jsl_fanout **ret_fanout)
 {
+	uint64_t feature = opts->feature != 0 ? opts->feature : JSL_FEATURE_HANDLERS;
 	size_t n;
 	jsl_autofree struct jsl_node_info *infos =
 		jsl_gateway_cluster_members(opts->cluster, &n);
@@ -89,7 +90,7 @@ int jsl_fanout_start(const struct jsl_fanout_opts *opts, struct jsl_fanout **ret
 	}
 	f->opts = *opts;
 	for (size_t i = 0; i < n; i++)
-		if ((infos[i].features & JSL_FEATURE_HANDLERS) != 0 &&
+		if ((infos[i].features & feature) != 0 &&
 		    (opts->worker == 0 || opts->worker == infos[i].id))
 			ask(f, infos[i].id);
 	if (f->open == 0)

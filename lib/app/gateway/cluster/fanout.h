@@ -24,7 +24,8 @@ struct jsl_fanout_opts {
 	/* Called last. @missing is the number of workers that did not reply. */
 	void (*done)(void *arg, size_t missing);
 	void *arg;
-	uint64_t worker; /* the only one to ask; 0: all */
+	uint64_t worker;  /* the only one to ask; 0: all */
+	uint64_t feature; /* asks the nodes that have it, instead of the workers; or 0 */
 };
 
 /**

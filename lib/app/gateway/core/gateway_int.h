@@ -36,6 +36,7 @@ struct jsl_sampler;
 #define JSL_GATEWAY__CHANGES_MAX 8
 #define JSL_GATEWAY__CHANGE_MAX	 300 /* bytes of its line, with a host name of 253 */
 #define JSL_GATEWAY__CLIENT_MAX	 224 /* bytes that describe a client in the log */
+#define JSL_GATEWAY__BUDGETS	 251 /* for ACME challenges; a prime, to spread addresses */
 
 /* A request to change the voters, until the cluster has answered. */
 struct jsl_gateway__change {
@@ -96,6 +97,10 @@ struct jsl_gateway {
 	char *name;		      /* owned: its address as "NAME:PORT", or NULL */
 	struct jsl_conf_list origins; /* owned */
 	struct jsl_conf_list network; /* owned */
+	struct {
+		/* When each budget is full again. */
+		uint64_t shared_us, clients_us[JSL_GATEWAY__BUDGETS];
+	} challenges;
 	struct jsl_counts counts;
 	struct jsl_history *history;
 	struct jsl_sampler *sampler; /* or NULL */

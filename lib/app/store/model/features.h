@@ -48,6 +48,8 @@
 #define JSL_FEATURE_COPIES UINT64_C(131072)
 /* The peer accepts invitations, can be drained, and returns echoes (M2, M3, M5). */
 #define JSL_FEATURE_MACHINES UINT64_C(262144)
+/* The gateway fetches ACME challenges from the reverse proxy on its machine. */
+#define JSL_FEATURE_CHALLENGES UINT64_C(524288)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 
