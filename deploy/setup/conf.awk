@@ -2,7 +2,12 @@
 # Reads or changes one setting of a valid jsl.conf, whose grammar is in lib/app/daemon/conf_parse.c.
 # The environment variables SECTION and KEY select the setting. Without VALUE, the program prints
 # the setting's values, one on each line. With VALUE, it prints the whole file with the new value,
-# and keeps all other settings and comments.
+# and keeps all other settings and comments. A section within another one is named as in
+# "runner/jdk 21". The variable ACTION selects another task:
+#
+#   text      prints the value as the file has it
+#   sections  prints the names of the sections in SECTION, or in the file if that is empty
+#   remove    prints the file without the setting, or without the section if KEY is empty
 
 { text = text $0 "\n" }
 
@@ -47,14 +52,23 @@ function last_of(i,    depth) {
 	return i
 }
 
-# Returns the opening brace of the section, or 0.
-function find_section(wanted,    i, name) {
-	for (i = 1; i <= tokens; i = last_of(i) + 1) {
-		if (token[i] == "{" && name == " " wanted)
-			return i
-		name = token[i] == "{" ? "" : name " " word(i)
+# Fills brace_of[] and first_of[] with the tokens of the sections that begin at token i or follow it.
+function index_sections(i, parent,    first, name) {
+	for (; i <= tokens && token[i] != "}"; i = last_of(i) + 1) {
+		if (token[i + 1] == "=") {
+			i += 2
+			continue
+		}
+		first = i
+		for (name = word(i++); i < tokens && token[i] != "{"; i++)
+			name = name " " word(i)
+		if (ENVIRON["ACTION"] == "sections" && parent == ENVIRON["SECTION"])
+			print name
+		name = parent == "" ? name : parent "/" name
+		first_of[name] = first
+		brace_of[name] = i
+		index_sections(i + 1, name)
 	}
-	return 0
 }
 
 # Returns the first token of the key's value, or 0.
@@ -84,19 +98,52 @@ function print_appended(brace, setting,    closing, body) {
 	print_replaced(after[brace], closing, body "\n\t" setting "\n")
 }
 
+function print_with_section(name, setting,    path) {
+	if (split(name, path, "/") == 1)
+		printf "%s\n%s {\n\t%s\n}\n", text, name, setting
+	else if (brace_of[path[1]])
+		print_appended(brace_of[path[1]], path[2] " { " setting " }")
+	else
+		print_with_section(path[1], path[2] " { " setting " }")
+}
+
+# A line that becomes empty is removed too.
+function print_without(first, last,    before, rest) {
+	before = substr(text, 1, start[first] - 1)
+	rest = substr(text, after[last])
+	sub(/^[ \t,]*/, "", rest)
+	if (before ~ /(^|\n)[ \t]*$/ && sub(/^\r?\n/, "", rest))
+		sub(/[ \t]*$/, "", before)
+	printf "%s%s", before, rest
+}
+
+function print_removed(section, value) {
+	if (value)
+		print_without(value - 2, last_of(value))
+	else if (section && ENVIRON["KEY"] == "")
+		print_without(first_of[ENVIRON["SECTION"]], last_of(section))
+	else
+		printf "%s", text
+}
+
 END {
 	tokenize()
-	section = find_section(ENVIRON["SECTION"])
+	index_sections(1, "")
+	section = brace_of[ENVIRON["SECTION"]]
 	value = section ? find_value(section, ENVIRON["KEY"]) : 0
 	assignment = ENVIRON["KEY"] " = " ENVIRON["VALUE"]
-	if (ENVIRON["VALUE"] == "") {
-		if (value)
+	if (ENVIRON["ACTION"] == "remove") {
+		print_removed(section, value)
+	} else if (ENVIRON["VALUE"] == "") {
+		if (value && ENVIRON["ACTION"] == "text")
+			print substr(text, start[value], after[last_of(value)] - start[value])
+		else if (value)
 			print_values(value)
 	} else if (value) {
 		print_replaced(start[value], after[last_of(value)], ENVIRON["VALUE"])
 	} else if (section) {
 		print_appended(section, assignment)
 	} else {
-		printf "%s\n%s {\n\t%s\n}\n", text, ENVIRON["SECTION"], assignment
+		print_with_section(ENVIRON["SECTION"], assignment)
 	}
 }

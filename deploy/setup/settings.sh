@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # shellcheck shell=sh
-# Access to the settings of this machine's nodes, for jsl-setup and the daily backup. The caller sets
+# Access to the settings of this machine's nodes, for jsl-setup and the backups. The caller sets
 # $helpers to this directory, $etc to the system's configuration directory, and $conf to the file.
 : "${helpers:?}" "${etc:?}" "${conf:?}"
 
@@ -11,14 +11,27 @@ section_of() {
 	echo "$1 ${id:-$2}"
 }
 
+# conf_awk ACTION SECTION KEY VALUE
+conf_awk() { ACTION=$1 SECTION=$2 KEY=$3 VALUE=$4 LC_ALL=C awk -f "$helpers/conf.awk" "$conf"; }
+
 # setting SECTION KEY: prints the values of a setting, one on each line.
-setting() {
-	SECTION=$1 KEY=$2 VALUE='' LC_ALL=C awk -f "$helpers/conf.awk" "$conf"
-}
+setting() { conf_awk '' "$1" "$2" ''; }
+
+# setting_text SECTION KEY: prints the value in the syntax of jsl.conf.
+setting_text() { conf_awk text "$1" "$2" ''; }
+
+# sections [PARENT]: prints the names of the sections, such as "peer 1".
+sections() { conf_awk sections "${1:-}" '' ''; }
 
 # set_setting SECTION KEY VALUE: the value has the syntax of jsl.conf.
 set_setting() {
-	SECTION=$1 KEY=$2 VALUE=$3 LC_ALL=C awk -f "$helpers/conf.awk" "$conf" >"$conf.new"
+	conf_awk '' "$1" "$2" "$3" >"$conf.new"
+	mv "$conf.new" "$conf"
+}
+
+# remove_setting SECTION KEY: an empty KEY removes the whole section.
+remove_setting() {
+	conf_awk remove "$1" "$2" '' >"$conf.new"
 	mv "$conf.new" "$conf"
 }
 

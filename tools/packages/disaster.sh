@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # disaster.sh TREE DEBS: a machine with Keycloak on a volume is destroyed, and new machines restore it
-# by doc/operations/production.md. Each machine is a new copy of a Debian tree that has systemd, and
+# by the manual. Each machine is a new copy of a Debian tree that has systemd, and
 # gets only /srv/elsewhere from its predecessor. The tests are in disaster_page.sh.
 # S3Proxy serves the remote repository.
 set -eu

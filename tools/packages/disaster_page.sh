@@ -40,12 +40,6 @@ deploy_keycloak() {
 	} | as_user /srv
 }
 
-# back_up NAME: takes the daily backup, and copies it to another machine.
-back_up() {
-	blocks sh 'Daily backups' | as_user /srv
-	cp -a /var/backups/jsl "$elsewhere/$1"
-}
-
 start_s3() {
 	cat >/tmp/s3proxy.conf <<END
 s3proxy.endpoint=$s3
@@ -66,7 +60,8 @@ the_daily_backup_has_one_current_copy() {
 	add_keycloak_user early-bird
 	systemctl start jsl-backup
 	add_keycloak_user local-user
-	back_up local
+	blocks sh 'Daily backups' | as_user /srv
+	cp -a /var/backups/jsl $elsewhere/local
 	[ "$(find /var/backups/jsl -name config | wc -l)" = 1 ]
 }
 
@@ -79,28 +74,22 @@ setup_checks_the_repository() {
 	[ "$(md5sum /etc/jsl/jsl.conf)" = "$before" ]
 	refuses 'needs a remote location' $domain --repository /srv
 	refuses 'is not a directory' $domain --repository-credentials /tmp/wrong.env
-	blocks sh 'Keep snapshots on another machine' | sed "s|https://s3.example.org|$s3|" |
+	blocks sh 'Keep a copy on another machine' | sed "s|https://s3.example.org|$s3|" |
 		as_user /home/ada | grep 'snapshot-password to a safe place'
 	echo another >/tmp/password
 	refuses 'already has another password' $domain --repository-password /tmp/password
 }
 
-# The last user is newer than the daily backup, so only the remote repository has it.
+# The last user is newer than the backup of the store, so only the volume's snapshot has it.
 the_remote_repository_gets_later_changes() {
-	token admin >/dev/null
-	back_up remote
+	systemctl -q is-active jsl-remote-backup.timer
 	add_keycloak_user remote-user
 	echo 'jsl-client volume login snapshot --if-changed; jsl-client volumes' | as_user /srv | grep external
+	install -m 644 /etc/jsl/snapshot-password $elsewhere
 }
 
-# restore_from NAME
-restore_from() {
-	add_user
-	install_and_log_in
-	[ "$1" = local ] || start_s3
-	cp -a "$elsewhere/$1" /var/backups/jsl
-	blocks sh 'Restore the latest backup' | as_user /srv
-	blocks sh 'Restore the volumes' | as_user /srv
+# check_users NAME: sets $id to the ID of the volume.
+check_users() {
 	token "$1-user" >/dev/null
 	token early-bird >/dev/null
 	id=$(echo 'jsl-client volume login --json' | as_user /srv | jq -r .id)
@@ -113,13 +102,27 @@ first_machine() {
 }
 
 machine_with_the_daily_backup() {
-	restore_from local
+	add_user
+	install_and_log_in
+	cp -a $elsewhere/local /var/backups/jsl
+	blocks sh 'Restore a daily backup' recovery.md | as_user /srv
+	blocks sh 'Restore its volumes' recovery.md | as_user /srv
+	check_users local
 	copy=$elsewhere/local/latest/snapshots
 	read_with_restic local-user "$copy/$id" $copy/password
 }
 
 machine_with_the_remote_repository() {
-	restore_from remote
+	add_user
+	blocks sh 'Install and log in' | head -n 1 | as_user /srv/debs
+	start_s3
+	cp $elsewhere/snapshot-password /home/ada
+	blocks sh 'Restore a lost cluster' | sed "s|https://s3.example.org|$s3|" | as_user /home/ada
+	cp /etc/jsl/caddy-root.crt /usr/local/share/ca-certificates
+	update-ca-certificates >/dev/null
+	blocks sh 'Install and log in' | tail -n 1 | as_user /srv
+	check_users remote
+	systemctl -q is-active jsl-remote-backup.timer
 	AWS_ACCESS_KEY_ID=jsl-key AWS_SECRET_ACCESS_KEY=jsl-secret \
 		read_with_restic remote-user "s3:$s3/jsl-snapshots/$id" /etc/jsl/snapshot-password
 }

@@ -10,7 +10,7 @@ import stored_volume
 from fixture import expect, same
 from ledger import Gateway, Ledger, job_request
 from machines import GATEWAY, Machine
-from scenario import RECIPES_TESTED, TOKEN, Scenario, orders, scenario
+from scenario import TOKEN, Scenario, orders, scenario
 
 
 def start_as_installed(machine: Machine, ledger: Ledger) -> Gateway:
@@ -160,9 +160,6 @@ def move_diary(s: Scenario, worker: int) -> None:
     stored_volume.wait_until_ready(s.gateway)
     if s.gateway.get(stored_volume.VOLUME)["worker"] != worker:
         s.admin.run(f"jsl-client volume diary move {worker}")
-
-
-RECIPES_TESTED.add("Restore the volumes of a lost machine")
 
 
 @scenario("Remove a voter")
