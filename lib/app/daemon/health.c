@@ -4,7 +4,10 @@
 #include "config.h"
 
 #include <event2/event.h>
+#include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
 #include <jsl/voters.h>
@@ -12,6 +15,10 @@
 #include "app/daemon/health.h"
 #include "app/store/client/catalog.h"
 #include "base/clock.h"
+
+/* A claim ends with the time of its beginning, so older claims sort first. */
+#define CLAIM_PREFIX "alerts "
+#define CLAIM_LEN    (sizeof(CLAIM_PREFIX) - 1 + 16)
 
 struct jsl_health {
 	struct jsl_health_source source;
@@ -23,6 +30,8 @@ struct jsl_health {
 		uint64_t ids[JSL_ELECTION_VOTERS_MAX], since_ms[JSL_ELECTION_VOTERS_MAX];
 		size_t n;
 	} syncing;
+	char claim[CLAIM_LEN + 1];
+	uint64_t claim_until_us; /* 0: this node has no claim */
 };
 
 static bool list_nodes(struct jsl_health *h)
@@ -96,11 +105,61 @@ const struct jsl_health_facts *jsl_health_look(struct jsl_health *h)
 	return jsl_health_look_at(h, jsl_clock_us(CLOCK_MONOTONIC) / 1000);
 }
 
+/* ---- the sender of alerts ---- */
+
+static void set_claim(struct jsl_health *h, uint64_t until_us)
+{
+	bool changes = (until_us != 0) != (h->claim_until_us != 0);
+
+	h->claim_until_us = until_us;
+	if (changes && h->source.set_app_meta != NULL)
+		(void)h->source.set_app_meta(h->source.arg, h->claim,
+					     until_us != 0 ? CLAIM_LEN : 0);
+}
+
+/* A new claim yields to any other, whatever the clocks say. */
+static bool has_rival(const struct jsl_health *h)
+{
+	for (size_t i = 0; i < h->facts.n_nodes; i++) {
+		const struct jsl_node_info *node = &h->facts.nodes[i];
+
+		if (node->app_meta_len == CLAIM_LEN &&
+		    memcmp(node->app_meta, CLAIM_PREFIX, strlen(CLAIM_PREFIX)) == 0 &&
+		    (h->claim_until_us == 0 ||
+		     memcmp(node->app_meta, h->claim, CLAIM_LEN) < 0))
+			return true;
+	}
+	return false;
+}
+
+enum jsl_health_sender jsl_health_claim(struct jsl_health *h, uint32_t seconds)
+{
+	if (seconds == 0)
+		set_claim(h, 0);
+	if (list_nodes(h) && has_rival(h)) {
+		set_claim(h, 0);
+		return JSL_SENDER_OTHER;
+	}
+	if (seconds == 0)
+		return JSL_SENDER_NONE;
+	if (h->claim_until_us == 0)
+		snprintf(h->claim, sizeof(h->claim), CLAIM_PREFIX "%016" PRIx64,
+			 jsl_wall_us());
+	set_claim(h, jsl_now_us() + seconds * UINT64_C(1000000));
+	return JSL_SENDER_THIS;
+}
+
+/* ---- the collector ---- */
+
 static void on_timer(evutil_socket_t fd, short what, void *arg)
 {
+	struct jsl_health *h = arg;
+
 	(void)fd;
 	(void)what;
-	(void)jsl_health_look(arg);
+	if (jsl_now_us() >= h->claim_until_us)
+		set_claim(h, 0);
+	(void)jsl_health_look(h);
 }
 
 struct jsl_health *jsl_health_new(struct event_base *base,
@@ -155,6 +214,11 @@ static uint64_t node_lease_ms(void *arg)
 	return stats.lease_ms;
 }
 
+static int node_set_app_meta(void *arg, const void *meta, size_t len)
+{
+	return jsl_node_set_app_meta(arg, meta, len);
+}
+
 struct jsl_health_source jsl_health_source_node(struct jsl_node *node)
 {
 	return (struct jsl_health_source){
@@ -163,5 +227,6 @@ struct jsl_health_source jsl_health_source_node(struct jsl_node *node)
 		.infos = node_infos,
 		.voters = node_voters,
 		.lease_ms = node_lease_ms,
+		.set_app_meta = node_set_app_meta,
 	};
 }

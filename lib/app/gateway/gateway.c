@@ -203,6 +203,7 @@ static bool init_health(struct jsl_gateway *g)
 		.infos = g->cluster.infos,
 		.voters = g->cluster.voters,
 		.lease_ms = g->cluster.lease_ms,
+		.set_app_meta = g->cluster.set_app_meta,
 		.files = jsl_store_client_file_health(g->store_client),
 		.catalog = jsl_store_client_catalog(g->store_client),
 	};

@@ -47,6 +47,7 @@ def warnings(function: str) -> dict[str, str]:
 def await_warning(function: str, code: str) -> str:
     found = wait_for(code, lambda: warnings(function), lambda codes: code in codes)
     same("the status", "ok", admin.expect(200, "GET", "/health")["status"])
+    admin.expect(503, "GET", "/health?strict=true")
     return found[code]
 
 

@@ -104,6 +104,7 @@ struct jsl_gateway_cluster jsl_gateway_cluster_node(struct jsl_node *node)
 		.metrics = node_metrics,
 		.voters = source.voters,
 		.lease_ms = source.lease_ms,
+		.set_app_meta = source.set_app_meta,
 		.change = node_change,
 		.ask = node_ask,
 		.request = node_request,

@@ -29,6 +29,7 @@ struct jsl_gateway_cluster {
 	void (*metrics)(void *arg, struct evbuffer *out); /* adds metrics; may be NULL */
 	size_t (*voters)(void *arg, uint64_t *ret_ids);
 	uint64_t (*lease_ms)(void *arg); /* of struct jsl_node_stats */
+	int (*set_app_meta)(void *arg, const void *meta, size_t len); /* may be NULL */
 	int (*change)(void *arg, enum jsl_node_change change, uint64_t id,
 		      const char *addr,
 		      void (*done)(void *arg, enum jsl_node_change_end end),
