@@ -15,6 +15,7 @@ _jsl_argument() {
 	case $form in
 	'') return 1 ;;
 	FILE | SOURCE) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
+	PROGRAM) mapfile -t COMPREPLY < <(compgen -c -- "$cur") ;;
 	DIR) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
 	*'|'*)
 		for word in ${form//|/ }; do
@@ -85,6 +86,8 @@ _jsl_client() {
 	attack,*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
 	volume,1,*) _jsl_words snapshot snapshots restore forget move export import resize adopt delete ;;
 	backup,0,* | volume,2,*) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
+	machine,1,*) _jsl_words drain resume remove ;;
+	invite,0,*) _jsl_words list revoke ;;
 	voters,0,*) _jsl_words add remove ;;
 	help,0,* | ,*) _jsl_words "$commands" ;;
 	esac
@@ -94,7 +97,8 @@ _jsl() {
 	local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD - 1]} options
 	local -A values=([--config]=FILE [--secret-file]=FILE [--restore]=FILE [--data-dir]=DIR
 		[--log-dir]=DIR [--id]=N [--cluster]=NAME [--join]=ADDRESS [--listen]=ADDRESS
-		[--http]=ADDRESS [--network]=ADDRESS [--set]=SETTING)
+		[--http]=ADDRESS [--network]=ADDRESS [--set]=SETTING [--enroll]=TOKEN
+		[--pull-settings]=N)
 
 	COMPREPLY=()
 	# --option=value is three words here
@@ -107,7 +111,7 @@ _jsl() {
 	jsl-peer)
 		options='--config --id --join --listen --http --cluster --secret-file
 			--data-dir --log-dir --new-voters --accept-loss --restore --check --verbose
-			--version --help'
+			--enroll --pull-settings --version --help'
 		;;
 	jsl-gateway)
 		options='--config --id --data-dir --log-dir --dev --http --network

@@ -44,7 +44,8 @@ same "commands" "$commands" "$(completed jsl-client '')"
 same "jsl-client --verb" --verbose "$(completed "$client" --verb)"
 
 # described COMMAND: prints the options in its help. init and update refer to the help of deploy,
-# and undeploy has its option in the usage line. volume describes --owner with its action.
+# and undeploy has its option in the usage line. volume describes --owner with its action, and
+# health --watch in its text.
 described() {
 	"$client" help "$1" | sed -nE 's/^  (-.,|   ) (--[a-z-]+).*/\2/p'
 	case $1 in
@@ -52,6 +53,7 @@ described() {
 	update) described deploy | grep -vx -- --watch ;;
 	undeploy) "$client" help undeploy | head -n 1 | grep -oE -- '--[a-z-]+' ;;
 	volume) echo --owner ;;
+	health) echo --watch ;;
 	esac
 }
 
@@ -97,7 +99,10 @@ same "volume" export "$(completed jsl-client volume f e)"
 same "import" notes.txt "$(completed jsl-client volume f import n)"
 same "attack" src "$(completed jsl-client attack '')"
 same "help" undeploy "$(completed jsl-client help un)"
-same "mcp" mcp "$(completed jsl-client m)"
+same "mcp" mcp "$(completed jsl-client mc)"
+same "machine" "$(printf '%s\n' remove resume)" "$(completed jsl-client machine 2 r)"
+same "invite" "$(printf '%s\n' list revoke)" "$(completed jsl-client invite '')"
+same "--run" jsl-gateway "$(completed jsl-client health --run jsl-gatew | uniq)"
 same "options of mcp" --queue-wait-ms "$(completed jsl-client mcp --q)"
 [ $rc != 0 ] || echo ok
 exit $rc

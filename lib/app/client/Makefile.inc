@@ -30,6 +30,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/cli/help.c %D%/cli/help.h \
 	%D%/cli/options.c %D%/cli/options.h \
 	%D%/cli/settings.c %D%/cli/settings.h \
+	%D%/commands/alerts.c %D%/commands/alerts.h \
 	%D%/commands/backup.c \
 	%D%/commands/call.c \
 	%D%/commands/commands.h \
@@ -40,6 +41,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/functions.c \
 	%D%/commands/gateways.c \
 	%D%/commands/health.c %D%/commands/health.h \
+	%D%/commands/health_watch.c \
 	%D%/commands/init.c \
 	%D%/commands/instances.c \
 	%D%/commands/invite.c \

@@ -385,12 +385,15 @@ static const struct command {
 	 "the cluster, on standard error.",
 	 .topic = OPERATE, .summary = "List the nodes",
 	 .example = "status --json"},
-	{"health", client_health, 0, 0, 0, CLIENT_JSON,
-	 "", "health takes no arguments",
+	{"health", client_health, 0, 0, ANY,
+	 CLIENT_JSON | CLIENT_STRICT | CLIENT_WATCH | CLIENT_ALERTS,
+	 " [--watch] [-- ARG...]", "health takes no arguments",
 	 "Print ok, degraded or down, and the problems of the cluster. Exit with 0, 1 or\n"
-	 "2 accordingly, and with 125 if the gateway does not respond.",
+	 "2 accordingly, and with 125 if the gateway does not respond.\n"
+	 "With --watch, keep running, and print a message when a problem or a warning\n"
+	 "begins or ends. The ARGs are those of the program of --run.",
 	 .topic = OPERATE, .summary = "Check the cluster for problems",
-	 .example = "health --json"},
+	 .example = "health --strict\nhealth --watch --run mail -- -s jsl ops@example.org"},
 	{"backup", client_backup, 1, 1, 0, CLIENT_RETRY,
 	 " FILE", "backup takes one file, or - for standard output",
 	 "Save all jobs, functions, keys and files in FILE, for jsl-peer --restore. A\n"
@@ -468,12 +471,15 @@ static int refuse_option(const struct command *command, const char *option)
 
 /*
  * init and update refer to the help of deploy for its long list of options. The help of
- * undeploy describes its own meaning of --force, and that of volume its own of --owner.
+ * undeploy describes its own meaning of --force, that of volume its own of --owner,
+ * and that of health its own of --watch.
  */
 static uint64_t described_groups(const struct command *command)
 {
 	if (command->run == client_init || command->run == client_undeploy)
 		return 0;
+	if (command->run == client_health)
+		return command->groups & ~CLIENT_WATCH;
 	if (command->run == client_volume)
 		return command->groups & ~CLIENT_OWNER;
 	return command->run == client_update ? CLIENT_UPDATE : command->groups;

@@ -770,6 +770,19 @@ class Health(unittest.TestCase):
                                        "warnings": [{"code": "a", "detail": "Why.\x1b"}]}))
         self.assertRegex(run.out, rb"^ok\nwarning: a: Why.\^\[\nwarning: 2 more; .*\n$")
 
+    def test_a_strict_check_fails_for_a_warning(self) -> None:
+        warned = {"status": "ok", "problems": [], "warnings": [{"code": "a"}]}
+        client("health --strict", answer(warned), code=1)
+        client("health --strict", answer(warned | {"status": "down"}, 503), code=2)
+        client("health --strict", health("ok"))
+
+    def test_options_that_would_be_ignored_are_refused(self) -> None:
+        for words, text in [("--run cat", "--run needs --watch"), ("--elect", "needs --watch"),
+                            ("--watch --json", "--json cannot be"), ("--watch -- a", "only for"),
+                            ("--watch --run no-such-program", "no such program"),
+                            ("--watch --after soon", "must be a time")]:
+            self.assertIn(text, client(f"health {words}", code=2).err)
+
     def test_an_api_key_gets_no_status_but_its_own_warnings(self) -> None:
         own = answer({"functions": [{}, {"problems": [{"code": "a", "message": "Why."}]}]})
         run = client("health", problem(403, "forbidden", "for administrators"), own, code=125)
@@ -804,7 +817,9 @@ class Voters(unittest.TestCase):
             self.assertEqual(run.out, b"done\n")
             self.assertIn("remove vote = false from the entry of peer 4 ", run.err)
             self.assertRegex(run.err, "(?s)token-file.*already has bootstrap = no")
-        self.assertEqual(client("voters remove 4", done).err, "")
+        self.assertEqual(client("voters remove 4", done, answer(b"", 404)).err, "")
+        machines = answer({"machines": [{"id": 4, "volumes": ["shop"]}]})
+        self.assertIn("still has the volume shop", client("voters remove 4", done, machines).err)
         self.assertNotIn("peer", client("voters add 4", answer(b"no", 409), code=125).err)
 
 

@@ -105,6 +105,10 @@ class Mistakes(unittest.TestCase):
             self.assertEqual(client(f"status --{name} 1", code=2).err,
                              client(f"status --{short} 1", code=2).err)
 
+    def test_run_is_short_for_running_in_a_key(self) -> None:
+        run = client("key k --run 3", answer({"name": "k"}))
+        self.assertEqual(run.requests[0].json(), {"running": 3})
+
     def test_a_flag_takes_no_value(self) -> None:
         for words in ["update f --server=no", "update f --server no"]:
             self.assertIn("update --reset server", client(words, code=2).err)

@@ -9,7 +9,7 @@ import socket
 import subprocess
 import unittest
 
-from commands import NO_LEADER, OK, RUNNING, InFolder, end
+from commands import NO_LEADER, OK, RUNNING, InFolder, end, health
 from scripted import (ENV, NO_FUNCTION, accept_request, answer, launched, problem, read_request,
                       read_screen, stream)
 
@@ -94,6 +94,19 @@ class Timeouts(Waiting):
         self.expect_waiting()
         skip(91)
         self.expect_exit(125, "gone silent")
+
+    def test_a_watcher_waits_a_minute_and_ends_a_program_that_hangs(self) -> None:
+        self.launch("health --watch --run sleep -- 1000").sendall(health("down", "no_leader"))
+        assert self.child.stdout and self.child.stderr
+        for seconds in 24, 26:
+            gateway = self.accept()
+            self.assertFalse(select.select([self.child.stdout], [], [], 0)[0])
+            skip(seconds)
+            gateway.sendall(health("down", "no_leader"))
+        self.assertEqual(self.child.stdout.readline(), b"Status: down\n")
+        self.expect_waiting()
+        skip(45)
+        self.assertIn(b"sleep took too long", self.child.stderr.readline())
 
     def test_retries_end_after_a_minute(self) -> None:
         self.launch("functions").sendall(NO_LEADER)

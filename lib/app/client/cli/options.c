@@ -115,6 +115,15 @@ static const struct row {
 	{CLIENT_GRADING, "support", LIST, "SOURCE", .section = CASES,
 	 .help = "tests or a driver, compiled with the program"},
 	{CLIENT_WATCH, "watch", FLAG, .help = "redeploy on every change, and follow the log"},
+	{CLIENT_STRICT, "strict", FLAG, .help = "also exit with 1 if a function has a warning"},
+	{CLIENT_ALERTS, "run", BYTES, "PROGRAM",
+	 .help = "run PROGRAM with each message on standard input"},
+	{CLIENT_ALERTS, "after", SECONDS, "SECONDS", .usual = "60",
+	 .help = "report only changes that last this long"},
+	{CLIENT_ALERTS, "elect", FLAG,
+	 .help = "with one watcher at each gateway, let only one of them report"},
+	{CLIENT_ALERTS, "warning-file", BYTES, "FILE",
+	 .help = "while FILE exists, report its first line as a warning"},
 	{CLIENT_UPDATE, "reset", TEXTS, "FIELD",
 	 .help = "restore a default, as in: --reset memory-mb"},
 	{CLIENT_UPDATE, "remove-env", TEXTS, "VAR", .help = "remove an environment variable"},
@@ -459,6 +468,21 @@ static int take(struct client_line *line, const struct row *row)
 	return CLIENT_EXIT_USAGE;
 }
 
+/* Scripts may rely on "key --run N", which is an abbreviation of --running. */
+static int expand_run(struct client_line *line)
+{
+	json_auto_t *value = json_incref(client_option(line, "run"));
+	const struct row *row = rows;
+
+	if (value == NULL || !client_command_is(line, "key"))
+		return 0;
+	while (strcmp(row->name, "running") != 0)
+		row++;
+	json_object_del(line->options, "run");
+	optarg = (char *)json_string_value(value);
+	return take(line, row);
+}
+
 /* Words after "--" are arguments of the Java program. Returns the position of "--". */
 static int split_args(int argc, char **argv)
 {
@@ -494,7 +518,7 @@ int client_line_parse(struct client_line *line, int argc, char **argv)
 	line->n_words = (size_t)(n - optind);
 	line->args = argv + n + (n < argc);
 	line->n_args = n < argc ? (size_t)(argc - n - 1) : 0;
-	if (check_java_option(line) != 0)
+	if (check_java_option(line) != 0 || expand_run(line) != 0)
 		return CLIENT_EXIT_USAGE;
 	return check_stray(line, stray);
 }

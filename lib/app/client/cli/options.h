@@ -51,6 +51,8 @@
 #define CLIENT_SAVE		  (UINT64_C(1) << 38)
 #define CLIENT_TIME_ZONE	  (UINT64_C(1) << 39)
 #define CLIENT_CALL		  (UINT64_C(1) << 40)
+#define CLIENT_STRICT		  (UINT64_C(1) << 41)
+#define CLIENT_ALERTS		  (UINT64_C(1) << 42)
 #define CLIENT_MAIN		  (UINT64_C(1) << 50)
 #define CLIENT_EXEC		  (UINT64_C(1) << 51)
 

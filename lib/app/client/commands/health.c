@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
  * jsl-client health: the problems of the cluster, and an exit code for monitors.
- * Warnings about functions do not change that code.
+ * Warnings about functions change that code only with --strict.
  */
 
 #include "config.h"
@@ -31,12 +31,12 @@ static int code_of(const json_t *health)
 	return -1;
 }
 
-json_t *client_health_fetch(const struct client *c, struct client_reply *ret_reply)
+json_t *client_health_fetch(const struct client *c, const char *path,
+			    struct client_reply *ret_reply)
 {
 	json_auto_t *health = NULL;
 
-	client_send(c,
-		    (struct client_request){.path = "/health", .timeout_s = PATIENCE_S},
+	client_send(c, (struct client_request){.path = path, .timeout_s = PATIENCE_S},
 		    NULL, NULL, ret_reply);
 	if (ret_reply->status != 200 && ret_reply->status != 503)
 		return NULL;
@@ -97,7 +97,7 @@ static void warn_of_own_functions(const struct client *c)
 		client_health_warn(json_array_get(functions, i));
 }
 
-static int complain(const struct client *c, const struct client_reply *reply)
+int client_health_complain(const struct client *c, const struct client_reply *reply)
 {
 	if (reply->status != 200)
 		return client_problem_since(c, reply, "health", "0.3");
@@ -105,19 +105,40 @@ static int complain(const struct client *c, const struct client_reply *reply)
 	return CLIENT_EXIT_CLUSTER;
 }
 
-int client_health(const struct client *c, const struct client_line *line)
+static int check_once(const struct client *c, bool is_strict)
 {
 	client_autoreply struct client_reply reply = {0};
-	json_auto_t *health = client_health_fetch(c, &reply);
+	json_auto_t *health = client_health_fetch(c, "/health", &reply);
+	bool has_warnings = json_array_size(json_object_get(health, "warnings")) > 0;
 
-	(void)line;
 	if (reply.status == 403)
 		warn_of_own_functions(c);
 	if (health == NULL)
-		return complain(c, &reply);
+		return client_health_complain(c, &reply);
 	if (c->json)
 		client_print_json(c, health);
 	else
 		print_health(health);
-	return client_flush() == 0 ? code_of(health) : CLIENT_EXIT_CLUSTER;
+	if (client_flush() != 0)
+		return CLIENT_EXIT_CLUSTER;
+	return code_of(health) == 0 && is_strict && has_warnings ? 1 : code_of(health);
+}
+
+int client_health(const struct client *c, const struct client_line *line)
+{
+	bool is_watching = client_option(line, "watch") != NULL;
+	const char *option = client_option_outside(
+		line, CLIENT_COMMON | (is_watching ? CLIENT_WATCH | CLIENT_ALERTS
+						   : CLIENT_JSON | CLIENT_STRICT));
+
+	if (option != NULL) {
+		client_complain("--%s %s --watch (see health --help)", option,
+				is_watching ? "cannot be combined with" : "needs");
+		return CLIENT_EXIT_USAGE;
+	}
+	if (line->n_args > 0 && client_option(line, "run") == NULL)
+		return client_usage("the words behind -- are only for --run PROGRAM");
+	if (is_watching)
+		return client_health_watch(c, line);
+	return check_once(c, client_option(line, "strict") != NULL);
 }

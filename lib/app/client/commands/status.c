@@ -65,7 +65,7 @@ static void print_problems(const json_t *health)
 int client_status(const struct client *c, const struct client_line *line)
 {
 	client_autoreply struct client_reply reply = {0};
-	json_auto_t *health = client_health_fetch(c, &reply);
+	json_auto_t *health = client_health_fetch(c, "/health", &reply);
 	json_auto_t *info = NULL;
 	int code;
 
