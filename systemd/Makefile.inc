@@ -2,6 +2,7 @@
 # configuration to start with, which is never written over.
 EXTRA_DIST += \
 	%D%/check.sed \
+	%D%/jsl-alerts.service.in \
 	%D%/jsl-backup.service.in \
 	%D%/jsl-backup.timer \
 	%D%/jsl-gateway.service.in \
@@ -13,8 +14,8 @@ EXTRA_DIST += \
 fill_in = sed -e 's|@bindir[@]|$(bindir)|' -e 's|@sysconfdir[@]|$(sysconfdir)|' \
 	-e 's|@setupdir[@]|$(setupdir)|' -e 's|@VERSION[@]|$(VERSION)|'
 
-units = %D%/jsl-backup.service %D%/jsl-gateway.service %D%/jsl-peer.service \
-	%D%/jsl-peer-check.service
+units = %D%/jsl-alerts.service %D%/jsl-backup.service %D%/jsl-gateway.service \
+	%D%/jsl-peer.service %D%/jsl-peer-check.service
 CLEANFILES += $(units) %D%/jsl.apparmor
 SUFFIXES += .service.in .service
 .service.in.service:

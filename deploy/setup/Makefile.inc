@@ -1,4 +1,4 @@
-# jsl-setup and the daily backup, which both need systemd.
+# jsl-setup, the backups and the alerts, which all need systemd.
 setup_data = \
 	%D%/alerts.sh \
 	%D%/arguments.sh \
@@ -12,7 +12,7 @@ setup_data = \
 	%D%/sharing.sh \
 	deploy/Caddyfile
 setupdir = $(pkgdatadir)/setup
-EXTRA_DIST += %D%/backup.sh %D%/jsl-setup.sh $(setup_data)
+EXTRA_DIST += %D%/backup.sh %D%/jsl-setup.sh %D%/notifier.sh $(setup_data)
 CLEANFILES += %D%/jsl-setup
 
 %D%/jsl-setup: %D%/jsl-setup.sh Makefile
@@ -20,6 +20,6 @@ CLEANFILES += %D%/jsl-setup
 
 if HAVE_SYSTEMD
 sbin_SCRIPTS = %D%/jsl-setup
-setup_SCRIPTS = %D%/backup.sh
+setup_SCRIPTS = %D%/backup.sh %D%/notifier.sh
 setup_DATA = $(setup_data)
 endif
