@@ -79,6 +79,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A voter is missing: {{ $labels.code }}. Run jsl-client health."
+      - alert: JslMachineDown
+        expr: max by (code) (jsl_health_problems{code="machine_down"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A machine is down. Run jsl-client health."
       - alert: JslVoterNotCurrent
         expr: max by (code) (jsl_health_problems{code=~"voter_restored|voter_waiting|voter_lacking|voter_behind"}) > 0
         for: 5m
@@ -86,7 +92,7 @@ groups:
         annotations:
           summary: "A voter has not caught up: {{ $labels.code }}. Run jsl-client health."
       - alert: JslDegraded
-        expr: max by (code) (jsl_health_problems{code=~"damage_kept|may_bootstrap|timing_stretched"}) > 0
+        expr: max by (code) (jsl_health_problems{code=~"damage_kept|may_bootstrap|timing_stretched|settings_differ"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

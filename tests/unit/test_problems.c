@@ -20,6 +20,7 @@ struct node {
 	uint32_t conditions;
 	uint64_t history, syncing_ms;
 	bool listed, down, no_vote, no_slots, unfit;
+	Store__Machine__State machine; /* of its record, as a managed machine */
 };
 
 /* clang-format off */
@@ -31,6 +32,7 @@ struct node {
 #define WITH(bits)   IS(OPEN, .history = 7, .conditions = (bits))
 #define SYNCS(ms)    IS(SYNCING, .history = 7, .syncing_ms = (ms))
 #define EMPTY(bits)  IS(SYNCING, .conditions = JSL_NODE_LACKING | (bits), .syncing_ms = 99000)
+#define OFF(state, ...) NODE(.down = true, .machine = JSL_MACHINE_STATE(state), __VA_ARGS__)
 #define OTHER(id)    IS(OPEN, .history = (id), .conditions = JSL_NODE_OTHER_HISTORY)
 
 static const struct row {
@@ -40,6 +42,7 @@ static const struct row {
 	const char *want; /* the status, then CODE or CODE:NODE for each problem */
 	const char *says, *never;
 	struct jsl_files_health files;
+	const char *difference; /* a setting of the machines 1 and 2 */
 } rows[] = {
 	{"all is well", 1, {WELL, WELL, WELL}, .want = "ok"},
 	{"one voter", 1, {IS(UNUSED, )}, .want = "ok"},
@@ -127,6 +130,15 @@ static const struct row {
 		   .n_lost_names = JSL_FILES_LOST_MAX},
 	 .want = "degraded voter_down:3 files_lost files_incomplete",
 	 .says = "000 and others. Start voter 3.", .never = "no majority"},
+	{"a machine without a vote is down", 1, {WELL, OFF(ACTIVE, .no_vote = true)},
+	 .want = "degraded machine_down:2", .says = "jsl-client machine 2 remove --lost"},
+	{"a machine with a vote is down", 1, {WELL, WELL, OFF(ACTIVE, )},
+	 .want = "degraded voter_down:3"},
+	{"a drained machine is off", 1, {WELL, OFF(DRAINED, .no_vote = true)}, .want = "ok"},
+	{"a setting differs", 1, {WELL, WELL}, .difference = "queue.drain-ms",
+	 .want = "degraded settings_differ:2", .says = "1 and 2 differ in queue.drain-ms."},
+	{"only a leader compares settings", 0, {WELL, WELL}, .difference = "queue.drain-ms",
+	 .want = "down no_leader"},
 	{"a second founder", 1, {WITH(JSL_NODE_MAY_FOUND), WELL, WELL},
 	 .want = "degraded may_bootstrap:1", .says = "bootstrap = no in the section cluster"},
 	{"a stray voter leads", 1, {OTHER(9), OTHER(7), OTHER(7)},
@@ -166,7 +178,9 @@ static void note(void *arg, const struct jsl_problem *p)
 	end += sprintf(end, " %s", jsl_problem_str(p->code));
 	if (p->node != 0)
 		sprintf(end, ":%" PRIu64, p->node);
-	ck_assert_msg(p->detail[strlen(p->detail) - 1] == '.', "cut: %s", p->detail);
+	ck_assert_msg(p->detail[strlen(p->detail) - 1] == '.' ||
+			      strstr(p->detail, "remove --lost") != NULL,
+		      "cut: %s", p->detail);
 	sprintf(strchr(s->details, '\0'), "%s\n", p->detail);
 	s->problems[p->code]++;
 }
@@ -186,13 +200,33 @@ static void add_node(struct jsl_health_facts *f, uint64_t id, const struct node 
 		};
 }
 
+/* The result is valid until the next call. */
+static const Store__Machines *machines_of(const struct row *row)
+{
+	static Store__Machine records[NODES], *of[NODES];
+	static Store__SettingDifference difference = {.first = 1, .second = 2};
+	static Store__SettingDifference *differences[] = {&difference};
+	static Store__Machines all = {
+		.n_of = NODES, .of = of, .differences = differences};
+
+	for (size_t i = 0; i < NODES; i++) {
+		records[i] = (Store__Machine){
+			.id = i + 1, .state = row->nodes[i].machine, .is_managed = true};
+		of[i] = &records[i];
+	}
+	difference.setting = (char *)row->difference;
+	all.n_differences = row->difference != NULL;
+	return &all;
+}
+
 static struct jsl_health_summary check_row(const struct row *row)
 {
 	struct jsl_node_info infos[NODES];
 	struct jsl_health_facts f = {.leader = row->leader,
 				     .lease_ms = 4000,
 				     .nodes = infos,
-				     .files = row->files};
+				     .files = row->files,
+				     .machines = machines_of(row)};
 	struct jsl_health_summary summary;
 	char got[TEXT + 16];
 	struct seen s = {0};
