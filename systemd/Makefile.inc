@@ -7,6 +7,8 @@ EXTRA_DIST += \
 	%D%/jsl-backup.timer \
 	%D%/jsl-gateway.service.in \
 	%D%/jsl-peer.service.in \
+	%D%/jsl-remote-backup.service.in \
+	%D%/jsl-remote-backup.timer \
 	%D%/jsl.apparmor.in \
 	%D%/jsl.conf \
 	%D%/sysusers.d/jsl.conf
@@ -15,7 +17,7 @@ fill_in = sed -e 's|@bindir[@]|$(bindir)|' -e 's|@sysconfdir[@]|$(sysconfdir)|' 
 	-e 's|@setupdir[@]|$(setupdir)|' -e 's|@VERSION[@]|$(VERSION)|'
 
 units = %D%/jsl-alerts.service %D%/jsl-backup.service %D%/jsl-gateway.service \
-	%D%/jsl-peer.service %D%/jsl-peer-check.service
+	%D%/jsl-peer.service %D%/jsl-peer-check.service %D%/jsl-remote-backup.service
 CLEANFILES += $(units) %D%/jsl.apparmor
 SUFFIXES += .service.in .service
 .service.in.service:
@@ -29,7 +31,7 @@ pkgdata_DATA += %D%/jsl.apparmor
 	$(AM_V_GEN)$(MKDIR_P) %D% && $(fill_in) $(srcdir)/%D%/jsl.apparmor.in >$@
 
 if HAVE_SYSTEMD
-systemdsystemunit_DATA = $(units) %D%/jsl-backup.timer
+systemdsystemunit_DATA = $(units) %D%/jsl-backup.timer %D%/jsl-remote-backup.timer
 sysusersdir = $(prefix)/lib/sysusers.d
 sysusers_DATA = %D%/sysusers.d/jsl.conf
 endif

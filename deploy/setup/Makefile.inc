@@ -4,15 +4,20 @@ setup_data = \
 	%D%/arguments.sh \
 	%D%/caddy.sh \
 	%D%/conf.awk \
+	%D%/dotenv.awk \
 	%D%/machines.sh \
+	%D%/remote_catalog.sh \
 	%D%/repositories.sh \
 	%D%/restore.sh \
+	%D%/restore_conf.sh \
+	%D%/restore_volumes.sh \
 	%D%/rotation.sh \
 	%D%/settings.sh \
 	%D%/sharing.sh \
 	deploy/Caddyfile
+setup_scripts = %D%/backup.sh %D%/notifier.sh %D%/remote_backup.sh %D%/restic.sh
 setupdir = $(pkgdatadir)/setup
-EXTRA_DIST += %D%/backup.sh %D%/jsl-setup.sh %D%/notifier.sh $(setup_data)
+EXTRA_DIST += %D%/jsl-setup.sh $(setup_scripts) $(setup_data)
 CLEANFILES += %D%/jsl-setup
 
 %D%/jsl-setup: %D%/jsl-setup.sh Makefile
@@ -20,6 +25,6 @@ CLEANFILES += %D%/jsl-setup
 
 if HAVE_SYSTEMD
 sbin_SCRIPTS = %D%/jsl-setup
-setup_SCRIPTS = %D%/backup.sh %D%/notifier.sh
+setup_SCRIPTS = $(setup_scripts)
 setup_DATA = $(setup_data)
 endif

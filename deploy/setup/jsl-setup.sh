@@ -198,7 +198,7 @@ check_repository() (
 		[ ! -e "$drafts/$key" ] || set_setting volumes $key "\"$drafts/$key\""
 	done
 	chown jsl "$conf"
-	chmod 600 "$conf" "$drafts/jsl.conf"
+	chmod 600 "$drafts"/*.conf
 	chmod 711 "$drafts"
 	findings=$(cd / && runuser -u jsl -- jsl-peer --check --config "$conf" --data-dir /var/lib/jsl 2>&1) ||
 		true

@@ -89,6 +89,9 @@ run_invite() {
 	if [ -z "$token_file" ] || [ -z "$(setting cluster secret-file)" ]; then
 		fail "this machine has no admin token or no cluster secret: run jsl-setup DOMAIN first"
 	fi
+	[ ! -e "$sites" ] || grep -q '^(jsl_challenges)' "$sites" ||
+		fail "$sites is from an earlier version, so other machines could not obtain certificates:" \
+			"run jsl-setup $(recorded Domain) first"
 	if is_loopback "$gateway"; then
 		check_growth
 		warn_of_own_sites

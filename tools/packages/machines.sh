@@ -212,24 +212,24 @@ alerts_are_shared() {
 	check_entries
 }
 
-count_alerts() { grep -c "$1" "$machines/alerts" || true; }
-has_more_alerts() { [ "$(count_alerts "$1")" -gt "$2" ]; }
+count_alerts() { grep -c 'Problem: voter_down' "$machines/alerts" || true; }
+has_more_alerts() { [ "$(count_alerts)" -gt "$1" ]; }
 
 # is_lost_and_replaced N: the machine is the first one in DNS, and stays there at first.
 is_lost_and_replaced() {
 	local n before
 	page "$1" take_snapshots
-	before=$(count_alerts voter_down)
+	before=$(count_alerts)
 	cut_power "$1"
 	members=("${members[@]:1}")
 	for n in "${members[@]}"; do
-		[ "$(get "$n" "page.fn.$domain" /)" = v1 ]
+		[ "$(get "$n" "page.fn.$domain" /)" = sesame ]
 		get "$n" $domain / | grep -i '<html' >/dev/null
 	done
 	client functions | grep app0
-	wait_for "the alert" has_more_alerts voter_down "$before"
+	wait_for "the alert" has_more_alerts "$before"
 	add_fresh_machine $(($1 + 3))
-	[ "$(count_alerts voter_down)" = $((before + 1)) ] || fail "several alerts: $(cat "$machines/alerts")"
+	[ "$(count_alerts)" = $((before + 1)) ] || fail "several alerts: $(cat "$machines/alerts")"
 	client machine "$1" remove --lost --yes
 	rm -rf --one-file-system "${machines:?}/$1"
 	admit $(($1 + 3)) join
@@ -249,7 +249,7 @@ a_new_machine_restores_everything() {
 	install -m 644 "$machines/snapshot-password" "$machines/7/tree/home/ada"
 	page 7 restore
 	check_rows
-	page 7 check_secret
+	[ "$(get 7 "page.fn.$domain" /)" = sesame ]
 }
 
 start_servers

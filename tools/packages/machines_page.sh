@@ -21,6 +21,7 @@ log_in() {
 }
 
 install_packages() {
+	echo JSL_ALERTS_AFTER_S=15 >/etc/default/jsl-alerts
 	{ blocks sh 'Add a machine' cluster.md | grep 'apt install' && echo sudo apt install apprise; } |
 		as_user /srv/debs >/dev/null
 }
@@ -39,9 +40,18 @@ publish() {
 	refuses 'there is no remote repository' --invite
 	with_s3 'Keep a copy on another machine'
 	log_in
-	client deploy page "$server" -- v1
+	cat >/srv/Page.java <<'END'
+public class Page implements com.sun.net.httpserver.HttpHandler {
+	public void handle(com.sun.net.httpserver.HttpExchange x) throws java.io.IOException {
+		x.sendResponseHeaders(200, 0);
+		x.getResponseBody().write(System.getenv("SECRET").getBytes());
+		x.close();
+	}
+}
+END
+	client deploy page /srv/Page.java --access public --env SECRET=sesame
 	for ((n = 0; n < $1; n++)); do
-		client deploy "app$n $server" --volume data --volume-mb 16 --env SECRET=sesame -- v1
+		client deploy "app$n $server" --volume data --volume-mb 16 -- v1
 	done
 }
 
@@ -101,7 +111,5 @@ restore() {
 	with_s3 'Restore a lost cluster'
 	log_in
 }
-
-check_secret() { client exec app0 -- command restored && client function app0 --json | grep SECRET; }
 
 "$@"

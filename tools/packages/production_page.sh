@@ -153,7 +153,7 @@ busy_port_is_reported() {
 
 backup_restores_a_new_installation() {
 	jsl-setup $domain
-	blocks sh 'Restore the latest backup' | as_user $project
+	blocks sh 'Restore a daily backup' recovery.md | as_user $project
 	application_works
 	echo 'jsl-client keys' | as_user $project
 }
