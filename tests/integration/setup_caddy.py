@@ -99,9 +99,10 @@ class Drafts(unittest.TestCase):
         self.assertFalse((self.dir / "warnings").exists())
 
     def test_the_operator_keeps_a_site_for_port_80(self) -> None:
-        (self.dir / "more").write_text(":80, http://jsl.test {\nrespond own\n}\n")
-        self.draft(f"{OWN_SITES}import {self.dir}/jsl/*.caddy\nimport {self.dir}/more\n")
-        self.assertIn("'import jsl_challenges'", (self.dir / "warnings").read_text())
+        for site in "http://jsl.test", "http://", ":80":
+            (self.dir / "more").write_text(f"{site} {{\nrespond own\n}}\n")
+            self.draft(f"{OWN_SITES}import {self.dir}/jsl/*.caddy\nimport {self.dir}/more\n")
+            self.assertIn(f"your site '{site}'", (self.dir / "warnings").read_text())
         self.start_caddy()
         self.assertEqual(Client("127.0.0.1:80", Host="custom.test").ok("GET", "/").text, "own")
 

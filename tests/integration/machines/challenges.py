@@ -40,12 +40,11 @@ threading.Thread(target=mock.serve_forever, daemon=True).start()
 cluster = Cluster(gateways=3, settings="runner { slots = 0 }", token="token-of-the-test")
 entry, other_entry, no_entry = cluster.gateways
 entry.settings = other_entry.settings = 'trusted-proxies = {"127.0.0.0/29"}'
-clients = (f"2001:db8:{n:x}::1" for n in itertools.count())
 
 
 def ask(token: str = TOKEN, via: str = entry.http, source: str = LOOPBACK,
         **headers: str) -> Response:
-    caddy = Client(via, JSL_Domain=HOST, JSL_Client=next(clients))
+    caddy = Client(via, JSL_Domain=HOST, JSL_Client="192.0.2.1")
     caddy.source = source
     return caddy.try_send("GET", f"/acme-challenge/{token}", **headers)
 
@@ -53,7 +52,7 @@ def ask(token: str = TOKEN, via: str = entry.http, source: str = LOOPBACK,
 class Challenges(unittest.TestCase):
     def setUp(self) -> None:
         Caddy.response = OK + SOLUTION
-        wait_for("the other entry", lambda: ask().status == 200)
+        wait_for("the other entry", lambda: ask(JSL_Client="192.0.2.2").status == 200)
         Caddy.requests.clear()
 
     def test_only_the_host_and_the_token_reach_the_other_entry(self) -> None:
@@ -98,7 +97,7 @@ class Challenges(unittest.TestCase):
         self.assertLessEqual(len(Caddy.requests), 51 + 5 * (time.monotonic() - start))
         self.assertEqual(ask(JSL_Client="192.0.2.7").status, 200)
 
-    def test_a_gateway_stops_cleanly_during_a_fetch(self) -> None:
+    def test_the_other_gateway_stops_cleanly_during_a_fetch(self) -> None:
         Caddy.response = None
         asking = threading.Thread(target=ask)
         asking.start()

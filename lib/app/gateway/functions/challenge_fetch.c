@@ -168,7 +168,7 @@ static bool send_request(struct fetch *f, const char *host)
 		base, fd, BEV_OPT_CLOSE_ON_FREE | BEV_OPT_DEFER_CALLBACKS);
 	if (f->connection == NULL)
 		return false;
-	fd = -1;
+	(void)jsl_steal_fd(&fd);
 	f->timer = evtimer_new(base, on_timeout, f);
 	bufferevent_setcb(f->connection, on_data, NULL, on_event, f);
 	return f->timer != NULL && event_add(f->timer, &timeout) == 0 &&
