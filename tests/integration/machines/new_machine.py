@@ -88,8 +88,8 @@ class NewMachine:
         self.systemctl("restart", "jsl-peer", "jsl-gateway")
 
     def install_programs(self) -> None:
-        for file in *PROGRAM_PARTS, *BUILD.glob("bin/.libs/jsl-*"):
-            shutil.copy(BUILD / file, self.root / "lib")
+        for file in *(BUILD / part for part in PROGRAM_PARTS), *BUILD.glob("bin/.libs/jsl-*"):
+            shutil.copy(file, self.root / "lib")
         for name, text in STAND_INS.items():
             (self.root / "bin" / name).write_text(KILLER + text)
             (self.root / "bin" / name).chmod(0o755)

@@ -86,8 +86,8 @@ class Restores(unittest.TestCase):
         self.assertIn("WORD", api.ok("GET", "/functions/still").text)
         Client("127.0.0.1:8888", key_secret).ok("GET", "/functions")
         self.assertEqual([m["id"] for m in api.ok("GET", "/machines").json["machines"]], [1])
-        wait_for("good health", lambda: api.send("GET", "/health").json,
-                 lambda health: not health["problems"] and not health.get("warnings"))
+        wait_for("good health", lambda: api.send("GET", "/health"),
+                 lambda health: not (health.json["problems"] or health.json["warnings"]))
 
     def test_one_command_restores_everything_and_the_cluster_can_grow(self) -> None:
         machine = self.machine
