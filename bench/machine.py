@@ -129,8 +129,8 @@ def overload(_args: argparse.Namespace) -> None:
         verdict("goodput / capacity", served / capacity, 0.8, 0.95)
 
 
-def call_rate(url: str, seconds: int) -> float:
-    figures = wrk.run(seconds, 64, url)
+def call_rate(url: str, seconds: int, *options: str) -> float:
+    figures = wrk.run(seconds, 64, url, *options)
     expect(not figures["failed"], "requests have failed")
     return figures["rate"]
 
@@ -193,12 +193,14 @@ def entry(args: argparse.Namespace) -> None:
     if not has_hosts("entry"):
         return
     cluster = Machines("runner { archive = no } volumes { snapshots = no }")
-    path = cluster.deploy("hello", volume="data", volume_mb=1)  # which keeps it on one machine
+    # The volume keeps the function on one machine.
+    path = cluster.deploy("hello", volume="data", volume_mb=1)
     home = cluster.ok("GET", "/volumes/hello").json["worker"]
     urls = [cluster.fixture.gateways[i].client.url(path) for i in (home - 1, 2 - home)]
+    header = "-H", f"Authorization: Bearer {cluster.token}"
     for url in urls:
-        call_rate(url, 2 * args.i)
-    rounds = [[call_rate(url, args.i) for url in urls] for _ in range(args.n)]
+        call_rate(url, 2 * args.i, *header)
+    rounds = [[call_rate(url, args.i, *header) for url in urls] for _ in range(args.n)]
     cluster.close()
     lab.row("", "its machine", "the other")
     lab.row("calls a second", *(f"{lab.percentile(rates, 50):.0f}" for rates in zip(*rounds)))
