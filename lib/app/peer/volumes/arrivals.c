@@ -116,15 +116,3 @@ void volume__stop_asking(struct peer_volume *v)
 		jsl_node_cancel_request(v->all->owner->node, v->move.request_id);
 	v->move.request_id = v->move.retry_us = 0;
 }
-
-void volume__note_arrival(const struct peer_volume *v)
-{
-	uint64_t source = v->record->worker;
-
-	volume__note(v, "the volume has been copied from worker %" PRIu64, source);
-	if (v->move.leaves_snapshots)
-		volume__note(v,
-			     "its earlier snapshots stay in the repository of worker "
-			     "%" PRIu64 "; to restore one, first move the volume back",
-			     source);
-}

@@ -100,33 +100,6 @@ void volume__forget_move(struct peer_volume *v)
 	v->move = (struct volume_move){0};
 }
 
-/* The target asks again after a refusal. An earlier stream is of no use to it. */
-void volumes__send(struct peer_volumes *all, uint64_t request_id,
-		   const Functions__VolumeRequest *query)
-{
-	struct peer_volume *v = jsl_order_get(&all->by_id, query->id);
-	bool is_asked = v != NULL && v->move.may_send && !v->move.has_ended &&
-			jsl_volume_move_id(v->record) == query->generation;
-
-	volumes__wake(all);
-	if (is_asked && v->planner.request.step == JSL_STEP_NONE) {
-		v->request =
-			(struct volume_request){.id = request_id, .is_of_move = true};
-		jsl_planner_request(
-			&v->planner,
-			(struct jsl_planner_request){
-				.step = JSL_STEP_SEND,
-				.makes = JSL_KIND_MOVE,
-				.shares_repository = volume_repositories_are_shared(
-					&all->repositories, query->repository)});
-		return;
-	}
-	if (is_asked)
-		jsl_planner_cancel(&v->planner);
-	volumes__refuse(all, request_id, VOLUME_REPLY(BUSY),
-			"it is not ready to send the volume");
-}
-
 void volume__end_stream(struct peer_volume *v, const struct jsl_step *step,
 			const char *problem)
 {
@@ -137,16 +110,4 @@ void volume__end_stream(struct peer_volume *v, const struct jsl_step *step,
 		volume__ask_later(v, "the transfer was interrupted");
 	else if (!is_interrupted && (problem != NULL || volume_is_arriving(v)))
 		volume__end_move(v, problem);
-}
-
-void volume__end_move(struct peer_volume *v, const char *problem)
-{
-	struct volume_move *m = &v->move;
-
-	m->has_ended = true;
-	if (problem != NULL)
-		snprintf(m->problem, sizeof(m->problem), "%.*s",
-			 (int)sizeof(m->problem) - 1, problem);
-	else if (!volume_is_arriving(v))
-		snprintf(m->snapshot, sizeof(m->snapshot), "%s", v->task.snapshot);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* How the parts of a volume report an event: to the timer, and to the logs. */
+/* How the parts of a volume report an event: to the timer, the logs and the leader. */
 
 #include "config.h"
 
@@ -28,4 +28,16 @@ void volume__note(const struct peer_volume *v, const char *fmt, ...)
 		      v->record->name, text);
 	v->all->callbacks->on_note(v->all->arg, v->planner.view.arbiter.newest.number,
 				   text);
+}
+
+void volume__end_move(struct peer_volume *v, const char *problem)
+{
+	struct volume_move *m = &v->move;
+
+	m->has_ended = true;
+	if (problem != NULL)
+		snprintf(m->problem, sizeof(m->problem), "%.*s",
+			 (int)sizeof(m->problem) - 1, problem);
+	else if (!volume_is_arriving(v))
+		snprintf(m->snapshot, sizeof(m->snapshot), "%s", v->task.snapshot);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* Checks the requests of gateways, and passes them to the planner (V4, V6). */
+/* Checks the requests of other nodes, and passes them to the planner (V4, V6, V7). */
 
 #include "config.h"
 
@@ -132,6 +132,33 @@ static const char *lack_of(struct peer_volumes *all,
 	return NULL;
 }
 
+/* The target asks again after a refusal. An earlier stream is of no use to it. */
+static void send_volume(struct peer_volumes *all, uint64_t request_id,
+			const Functions__VolumeRequest *query)
+{
+	struct peer_volume *v = jsl_order_get(&all->by_id, query->id);
+	bool is_asked = v != NULL && v->move.may_send && !v->move.has_ended &&
+			jsl_volume_move_id(v->record) == query->generation;
+
+	volumes__wake(all);
+	if (is_asked && v->planner.request.step == JSL_STEP_NONE) {
+		v->request =
+			(struct volume_request){.id = request_id, .is_of_move = true};
+		jsl_planner_request(
+			&v->planner,
+			(struct jsl_planner_request){
+				.step = JSL_STEP_SEND,
+				.makes = JSL_KIND_MOVE,
+				.shares_repository = volume_repositories_are_shared(
+					&all->repositories, query->repository)});
+		return;
+	}
+	if (is_asked)
+		jsl_planner_cancel(&v->planner);
+	volumes__refuse(all, request_id, VOLUME_REPLY(BUSY),
+			"it is not ready to send the volume");
+}
+
 void peer_volumes_take(struct peer_volumes *all, const struct jsl_node_request *request,
 		       struct jsl_bytes query)
 {
@@ -141,7 +168,7 @@ void peer_volumes_take(struct peer_volumes *all, const struct jsl_node_request *
 	const char *obstacle;
 
 	if (q != NULL && q->kind == KIND(SEND))
-		volumes__send(all, request->id, q);
+		send_volume(all, request->id, q);
 	else if (q == NULL || (q->kind != KIND(LIST) && step_of(q) == JSL_STEP_NONE))
 		volumes__refuse(all, request->id, VOLUME_REPLY(UNAVAILABLE),
 				"the worker cannot read the request");

@@ -169,10 +169,22 @@ static void end_upkeep(struct peer_volume *v, const struct jsl_step *step)
 			  cause);
 }
 
+static void note_arrival(const struct peer_volume *v)
+{
+	uint64_t source = v->record->worker;
+
+	volume__note(v, "the volume has been copied from worker %" PRIu64, source);
+	if (v->move.leaves_snapshots)
+		volume__note(v,
+			     "its earlier snapshots stay in the repository of worker "
+			     "%" PRIu64 "; to restore one, first move the volume back",
+			     source);
+}
+
 static void end_switch(struct peer_volume *v, const struct jsl_step *step)
 {
 	if (step->kind == JSL_STEP_IMPORT && v->request.is_of_move)
-		volume__note_arrival(v);
+		note_arrival(v);
 	else if (step->kind == JSL_STEP_IMPORT)
 		volume__note(v, "an import has replaced the data of the volume");
 	else

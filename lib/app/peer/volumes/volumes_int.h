@@ -222,7 +222,6 @@ void volume__ask_source(struct peer_volume *v, const Store__Volume *record);
 /** An attempt has failed. After too many, so has the move. */
 void volume__ask_later(struct peer_volume *v, const char *cause);
 void volume__stop_asking(struct peer_volume *v);
-void volume__note_arrival(const struct peer_volume *v);
 
 /* listings.c */
 /** Reply to the request @request_id with the snapshots of the volume @id. */
@@ -242,14 +241,9 @@ void volume__review_move(struct peer_volume *v, const Store__Volume *record);
 void volume__forget_move(struct peer_volume *v);
 /** As in struct jsl_arbiter_view. */
 bool volume__is_sealed(const struct peer_volume *v);
-/** The target of a move asks for its stream. */
-void volumes__send(struct peer_volumes *all, uint64_t request_id,
-		   const Functions__VolumeRequest *query);
 /** The request of a streamed move has ended. @problem is NULL after a success. */
 void volume__end_stream(struct peer_volume *v, const struct jsl_step *step,
 			const char *problem);
-/** This directory's part in the move has ended, likewise. */
-void volume__end_move(struct peer_volume *v, const char *problem);
 
 /* notify.c */
 /** Let the timer run in this pass of the loop. */
@@ -257,6 +251,8 @@ void volumes__wake(struct peer_volumes *all);
 /** Add a line to the log of the volume's function, if that exists. */
 __attribute__((format(printf, 2, 3))) void volume__note(const struct peer_volume *v,
 							const char *fmt, ...);
+/** This directory's part in a move has ended. @problem is NULL after a success. */
+void volume__end_move(struct peer_volume *v, const char *problem);
 
 /* replies.c */
 void volumes__reply(const struct peer_volumes *all, uint64_t id,
