@@ -177,7 +177,8 @@ def move(args: argparse.Namespace) -> None:
         return
     cluster, plain = Machines(volumes.SETTINGS), volumes.Plain()
     function = volumes.Function(cluster, "notes", args.mb)
-    for system in plain, function:
+    systems: tuple[volumes.System, ...] = plain, function
+    for system in systems:
         volumes.order_in_batches(system, "append", args.mb, volumes.BATCH_MB)
     rounds = [(measure(plain, plain.release)[0], *measure(function, move_volume))
               for _ in range(args.moves)]

@@ -8,6 +8,7 @@ import contextlib
 import os
 import signal
 import unittest
+from typing import ContextManager, Iterator
 
 from fixture import BIN, SOURCE, Process, wait_for
 from grown import GrownCluster, Machine
@@ -46,7 +47,7 @@ def kill_service(machine: Machine) -> None:
 
 
 @contextlib.contextmanager
-def dead(machine: Machine):
+def dead(machine: Machine) -> Iterator[None]:
     kill_service(machine)
     machine.kill()
     yield
@@ -55,10 +56,10 @@ def dead(machine: Machine):
 
 
 class Alerting(unittest.TestCase):
-    def setUp(self):
+    def setUp(self) -> None:
         inbox.messages.clear()
 
-    def expect_one_report(self, failure, problem):
+    def expect_one_report(self, failure: ContextManager[None], problem: str) -> Machine:
         """Returns the machine that has sent it. A duplicate would precede the report of the end."""
         with failure:
             inbox.await_message(f"Problem: {problem}")
@@ -70,25 +71,25 @@ class Alerting(unittest.TestCase):
         inbox.messages.clear()
         return sender
 
-    def kill(self, machine):
+    def kill(self, machine: Machine) -> Machine:
         return self.expect_one_report(dead(machine), f"voter_down: Voter {machine.id} ")
 
-    def test_each_machine_dies_and_so_does_a_sender(self):
+    def test_each_machine_dies_and_so_does_a_sender(self) -> None:
         sender, survivors = self.kill(machines[0]), set(machines[1:])
         survivors.remove(sender)
         self.kill(sender)
         self.kill(survivors.pop())
 
-    def test_a_machine_reports_its_own_gateway(self):
+    def test_a_machine_reports_its_own_gateway(self) -> None:
         @contextlib.contextmanager
-        def without_gateway():
+        def without_gateway() -> Iterator[None]:
             machines[1].gateway.kill()
             yield
             machines[1].gateway.start()
 
         self.assertIs(self.expect_one_report(without_gateway(), "gateway_down"), machines[1])
 
-    def test_another_machine_sends_what_the_sender_cannot_deliver(self):
+    def test_another_machine_sends_what_the_sender_cannot_deliver(self) -> None:
         inbox.refused.update("123")
         inbox.refusals.clear()
         machines[2].peer.kill()
@@ -100,8 +101,8 @@ class Alerting(unittest.TestCase):
         machines[2].peer.start()
         inbox.await_message("Resolved: voter_down")
 
-    def test_the_heartbeat_follows_a_new_token_and_stops_with_the_cluster(self):
-        def await_beats():
+    def test_the_heartbeat_follows_a_new_token_and_stops_with_the_cluster(self) -> None:
+        def await_beats() -> None:
             inbox.beats.clear()
             wait_for("heartbeats", lambda: inbox.beats.count(("1", "")) > 1)
 

@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from fixture import BIN, SOURCE, Cluster, Process, wait_for
+from fixture import BIN, SOURCE, Client, Cluster, Process, wait_for
 from inbox import SECRET, Inbox
 
 HELPERS = SOURCE / "deploy/setup"
@@ -28,11 +28,12 @@ def write_script(path: Path, text: str) -> Path:
 
 
 class Route(unittest.TestCase):
-    def await_sender(self, api, seconds, sender):
+    def await_sender(self, api: Client, seconds: int, sender: str) -> None:
         wait_for(f"the sender {sender}",
-                 lambda: api.send("GET", f"/health?claim_s={seconds}").json["sender"] == sender)
+                 lambda: api.send("GET", f"/health?claim_s={seconds}").json["sender"],
+                 lambda found: found == sender)
 
-    def test_a_claim_lasts_until_it_is_given_up_or_expires(self):
+    def test_a_claim_lasts_until_it_is_given_up_or_expires(self) -> None:
         self.await_sender(second, 3600, "this")
         self.await_sender(first, 0, "other")
         self.assertEqual(first.send("GET", "/health?claim_s=9").json["sender"], "other")
@@ -44,20 +45,20 @@ class Route(unittest.TestCase):
         self.await_sender(first, 1, "this")
         self.await_sender(second, 0, "none")
 
-    def test_of_two_claims_the_older_wins(self):
+    def test_of_two_claims_the_older_wins(self) -> None:
         self.await_sender(second, 3600, "this")
         self.await_sender(first, 3600, "other")
         self.await_sender(second, 0, "none")
         self.await_sender(first, 0, "none")
 
-    def test_only_known_parameters_are_checked(self):
+    def test_only_known_parameters_are_checked(self) -> None:
         wait_for("health", lambda: first.send("GET", "/health?a=b&strict=true").status == 200)
         for query in "strict=1", "strict", "claim_s=", "claim_s=-1", "claim_s=3601":
             first.expect(400, "GET", f"/health?{query}")
 
 
 class Watcher(unittest.TestCase):
-    def test_text_stays_text_and_a_failure_is_repeated(self):
+    def test_text_stays_text_and_a_failure_is_repeated(self) -> None:
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         text = "$(touch x) `touch x` ; touch x '\" %s --help"
         (folder / "warning").write_text(f"{text}\nanother line\n")
@@ -74,7 +75,7 @@ class Watcher(unittest.TestCase):
         self.assertTrue(received.read_text().startswith("-a b\nStatus: "))
         self.assertFalse((folder / "x").exists())
 
-    def test_apprise_gets_text_and_no_more_than_a_service_accepts(self):
+    def test_apprise_gets_text_and_no_more_than_a_service_accepts(self) -> None:
         url = cluster.write_secret("url", inbox.url("json", "long"))
         line = "--tag=x $(id) <b>größe</b> \\n {app_id}"
         subprocess.run([HELPERS / "notifier.sh", "send", url], text=True, check=True,
@@ -86,7 +87,7 @@ class Watcher(unittest.TestCase):
 class Setup(unittest.TestCase):
     """The script gets a directory in place of the system's, and stubs for what needs root."""
 
-    def setUp(self):
+    def setUp(self) -> None:
         self.root = root = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for folder in "jsl", "bin", "run/systemd/system":
             (root / folder).mkdir(parents=True)
@@ -104,7 +105,7 @@ class Setup(unittest.TestCase):
                 "systemctl": f'echo "$*" >>{root}/systemctl'}.items():
             write_script(root / "bin" / name, text)
 
-    def setup(self, *words, status=0, stdin=""):
+    def setup(self, *words: str, status: int = 0, stdin: str = "") -> str:
         env = os.environ | {"PATH": f"{self.root}/bin:{BIN}:{os.environ['PATH']}"}
         done = subprocess.run([self.script, *words], input=stdin, text=True, env=env,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
@@ -112,10 +113,10 @@ class Setup(unittest.TestCase):
         self.assertNotIn(SECRET, done.stdout)
         return done.stdout
 
-    def shared(self):
+    def shared(self) -> dict[str, str]:
         return {path.name: path.read_text().strip() for path in self.root.glob("jsl/shared/*")}
 
-    def test_urls_are_tried_shared_and_withdrawn(self):
+    def test_urls_are_tried_shared_and_withdrawn(self) -> None:
         urls = {"notify": inbox.url("json", "setup"), "heartbeat": inbox.url("http", "setup")}
         self.setup("--notify", "-", "--heartbeat", urls["heartbeat"], stdin=urls["notify"])
         self.assertEqual((inbox.senders("test message"), self.shared()), (["setup"], urls))
@@ -126,7 +127,7 @@ class Setup(unittest.TestCase):
         self.assertEqual(self.shared(), {})
         self.assertIn("disable --now jsl-alerts", (self.root / "systemctl").read_text())
 
-    def test_a_bad_url_changes_nothing(self):
+    def test_a_bad_url_changes_nothing(self) -> None:
         inbox.refused.add("bad")
         for option, url, status, text in [
                 ("--notify", inbox.url("json", "bad"), 1, "error=500"),

@@ -80,7 +80,8 @@ class Upgraded(unittest.TestCase):
         for _ in range(10):
             new.enroll(revoked, 1)
         self.assertIn("wait for a minute", new.enroll(token, 1))
-        wait_for("the end of the minute", lambda: "wait" not in new.enroll(token, None), timeout_s=90)
+        wait_for("the end of the minute", lambda: "wait" not in new.enroll(token, None),
+                 timeout_s=90)
         self.assertGreater(time.monotonic() - began, 60)
         self.assertTrue(new.conf.exists())
 
