@@ -212,7 +212,12 @@ static bool init_health(struct jsl_gateway *g)
 	return g->health != NULL;
 }
 
-static struct jsl_net net_of(const struct jsl_gateway *g)
+static size_t told_voters(void *arg, uint64_t *ret_ids)
+{
+	return jsl_machines_voters(jsl_gateway__machines(arg), ret_ids);
+}
+
+static struct jsl_net net_of(struct jsl_gateway *g)
 {
 	return (struct jsl_net){
 		.base = g->base,
@@ -221,6 +226,8 @@ static struct jsl_net net_of(const struct jsl_gateway *g)
 		.voters = g->cluster.voters,
 		.request = g->cluster.request,
 		.cancel_request = g->cluster.cancel_request,
+		.told_voters = told_voters,
+		.told_arg = g,
 	};
 }
 

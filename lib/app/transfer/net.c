@@ -50,6 +50,15 @@ struct jsl_net jsl_net_of_node(struct event_base *base, struct jsl_node *node,
 				.reply = node_reply};
 }
 
+size_t jsl_net_voters(const struct jsl_net *net, uint64_t *ret_ids)
+{
+	size_t n = net->voters(net->arg, ret_ids);
+
+	if (n == 0 && net->told_voters != NULL)
+		n = net->told_voters(net->told_arg, ret_ids);
+	return n;
+}
+
 int jsl_net_ask(const struct jsl_net *net, uint64_t to,
 		const struct jsl_transfer_message *m, uint64_t timeout_ms,
 		jsl_net_reply_fn done, void *arg, uint64_t *ret_id)

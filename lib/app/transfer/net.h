@@ -23,7 +23,14 @@ struct jsl_net {
 		       jsl_net_reply_fn done, void *done_arg, uint64_t *ret_id);
 	void (*cancel_request)(void *arg, uint64_t id);
 	int (*reply)(void *arg, uint64_t id, struct jsl_blob *data); /* only for a peer */
+	/* The voters that the leader has named, for a node without a list (M1); or NULL.
+	 */
+	size_t (*told_voters)(void *told_arg, uint64_t *ret_ids);
+	void *told_arg;
 };
+
+/** Like jsl_node_voters(), but also for a node that has no list of its own. */
+size_t jsl_net_voters(const struct jsl_net *net, uint64_t *ret_ids);
 
 /** The functions of @node with the id @self. @base and @node are borrowed. */
 struct jsl_net jsl_net_of_node(struct event_base *base, struct jsl_node *node,

@@ -251,7 +251,7 @@ static bool find_sources(struct jsl_read *r)
 	if (members == NULL)
 		return false;
 	(void)net->infos(net->arg, members, n);
-	cluster.n_voters = net->voters(net->arg, voters);
+	cluster.n_voters = jsl_net_voters(net, voters);
 	if (seed == 0)
 		evutil_secure_rng_get_bytes(&seed, sizeof(seed));
 	jsl_sources_init(&r->sources, &cluster, seed);

@@ -317,7 +317,7 @@ struct jsl_send *jsl_send_new(const struct jsl_send_opts *opts)
 	strcpy(s->why, net->self == 0 ? "this gateway knows no voter yet"
 				      : "the worker knows no voter yet");
 	evutil_secure_rng_get_bytes(&s->id, sizeof(s->id));
-	jsl_fanout_init(&s->fanout, net->voters(net->arg, voters), jsl_now_us());
+	jsl_fanout_init(&s->fanout, jsl_net_voters(net, voters), jsl_now_us());
 	open_links(s, voters);
 	send_part(s, false);
 	(void)is_ready(s);

@@ -20,6 +20,13 @@ except OSError as error:
 # Rules are consulted in their order, and the one for local addresses is the first by default.
 subprocess.check_call("ip rule add priority 10 lookup local && ip rule del priority 0", shell=True)
 
+COPIER = """import java.nio.file.*;
+public class Copier {
+    public static void main(String[] args) throws Exception {
+        Files.writeString(Path.of("out"), Files.readString(Path.of("in")) + "!");
+    }
+}"""
+
 
 @contextlib.contextmanager
 def blocked(protocol: str, port: int) -> Iterator[None]:
@@ -42,6 +49,17 @@ class Case(unittest.TestCase):
 
 
 class Growth(Case):
+    def check_files(self, machine: Machine) -> None:
+        """Neither its gateway nor its worker has a list of voters."""
+        file = machine.api.ok("POST", "/files", b"text").json["sha256"]
+        job = machine.api.ok("POST", "/jobs", {
+            "source": COPIER, "files": [{"name": "in", "file": file}], "collect": ["out"]}).json
+        job = wait_for("the job", lambda: machine.api.ok("GET", f"/jobs/{job['id']}").json,
+                       lambda found: "outputs" in found)
+        self.assertEqual(job["worker"], machine.id)
+        self.assertEqual(machine.api.ok("GET", f"/files/{job['outputs'][0]['file']}").text, "text!")
+        machine.client(f"backup {machine.dir}/backup")
+
     def test_three_machines_vote_and_need_no_first_one(self) -> None:
         before = files_of(self.first)
         second = self.cluster.add_machine("functions { memory-mb = 600 }")
@@ -78,6 +96,7 @@ class Growth(Case):
         self.assertIn("no machine 7", self.first.client("machine 7 drain", 125))
         second = self.cluster.add_machine()
         second.await_voters(1)
+        self.check_files(second)
         self.assertIn("not lost", second.client("machine 1 remove --lost --yes", 125))
         second.client("machine 1 remove --yes")
         second.await_voters(2)

@@ -198,7 +198,7 @@ static void on_ready(void *arg)
 static bool has_old_voter(struct jsl_gateway *g)
 {
 	uint64_t voters[JSL_ELECTION_VOTERS_MAX];
-	size_t n_voters = g->cluster.voters(g->cluster.arg, voters), n;
+	size_t n_voters = jsl_gateway__voters(g, voters), n;
 	jsl_autofree struct jsl_node_info *infos =
 		jsl_gateway_cluster_members(&g->cluster, &n);
 

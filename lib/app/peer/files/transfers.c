@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "app/peer/files/transfers.h"
+#include "app/store/model/machines.h"
 #include "base/cleanup.h"
 #include "base/format.h"
 
@@ -99,6 +100,15 @@ static int make_cache(struct peer_transfers *t, struct daemon_node *owner,
 	return r < 0 ? r : jsl_file_cache_start(t->cache);
 }
 
+static size_t told_voters(void *arg, uint64_t *ret_ids)
+{
+	const struct daemon_node *owner = arg;
+
+	if (owner->catalog == NULL)
+		return 0;
+	return jsl_machines_voters(jsl_catalog_machines(owner->catalog), ret_ids);
+}
+
 int peer_transfers_init(struct peer_transfers *t, struct daemon_node *owner,
 			const char *data_dir, struct peer_files *files)
 {
@@ -109,6 +119,8 @@ int peer_transfers_init(struct peer_transfers *t, struct daemon_node *owner,
 	int r;
 
 	t->net = jsl_net_of_node(owner->daemon->base, owner->node, owner->self->id);
+	t->net.told_voters = told_voters;
+	t->net.told_arg = owner;
 	jsl_puts_init(&t->puts, &t->net, JSL_PUTS_PAUSE_US);
 	r = make_cache(t, owner, data_dir, server.places[0]);
 	if (r < 0)
