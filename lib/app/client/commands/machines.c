@@ -105,8 +105,8 @@ static int begin(const struct client *c, const char *id, const char *method,
 /* Prints the work that is left on the machine @m if it differs from the *@last line. */
 static void print_progress(const json_t *m, char **last)
 {
-	char *line = client_format("left: %zu volumes, %lld functions", count_volumes(m),
-				   (long long)number(m, "functions"));
+	char *line = client_format("volumes left: %zu; functions left: %lld",
+				   count_volumes(m), (long long)number(m, "functions"));
 
 	if (*last == NULL || strcmp(*last, line) != 0)
 		client_complain("%s", line);

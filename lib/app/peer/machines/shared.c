@@ -277,7 +277,7 @@ void shared_free(Enroll__Shared *shared)
 {
 	if (shared == NULL)
 		return;
-	for (size_t i = 0; i < shared->n_files; i++)
+	for (size_t i = 0; shared->files != NULL && i < shared->n_files; i++)
 		if (shared->files[i]->data.len > 0)
 			explicit_bzero(shared->files[i]->data.data,
 				       shared->files[i]->data.len);

@@ -41,7 +41,8 @@ static uint64_t choose_target(struct jsl_store *s, const Store__RpcRequest *rpc,
 			      const Store__Volume *v)
 {
 	const struct jsl_store_node *lister = jsl_store__lister(s, v), *best = lister;
-	bool is_usable = jsl_store__target_obstacle(s, v, best, rpc->empty) == NULL;
+	bool is_usable = best != NULL &&
+			 jsl_store__target_obstacle(s, v, best, rpc->empty) == NULL;
 	uint64_t shared = lister != NULL ? lister->disk->repository : 0;
 
 	for (size_t i = 0; (shared != 0 || rpc->empty) && i < s->session.nodes.by_id.n;
