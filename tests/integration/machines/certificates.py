@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: long-upgrades
-# test-needs: caddy pebble
+# test-needs: caddy iproute2 pebble
 """Three entries behind one name obtain and renew their certificates from Pebble.
 
 Each entry is a network namespace with a gateway, and a Caddy with the sites that jsl-setup drafts.
@@ -164,7 +164,7 @@ class Certificates(unittest.TestCase):
     def test_each_entry_obtains_and_renews_its_own(self) -> None:
         add_domain("new.example.com")
         with ThreadPoolExecutor() as pool:
-            serials = pool.map(lambda entry: entry.serial("new.example.com"), entries)
+            serials = pool.map(Entry.serial, entries, ["new.example.com"] * len(entries))
         first = {(entry, "new.example.com"): serial for entry, serial in zip(entries, serials)}
         self.assertNotIn(None, first.values(), "the first handshake must succeed")
         for entry, host in (entries[0], OWN), *((entry, GATEWAY) for entry in entries):

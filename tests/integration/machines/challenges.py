@@ -25,7 +25,8 @@ class Caddy(socketserver.StreamRequestHandler):
     response: str | None = None  # None: it hangs until the gateway gives up
 
     def handle(self) -> None:
-        self.requests.append(b"".join(itertools.takewhile(bytes.strip, self.rfile)))
+        head = itertools.takewhile(lambda line: line.strip(), self.rfile)
+        self.requests.append(b"".join(head))
         if self.response is None:
             self.rfile.read()
         else:

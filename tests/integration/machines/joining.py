@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: ci
+# test-needs: iproute2
 """M1 to M4 and M7: machines join with a token, get votes, and share their settings."""
 
 import contextlib
@@ -54,8 +55,8 @@ class Growth(Case):
         file = machine.api.ok("POST", "/files", b"text").json["sha256"]
         job = machine.api.ok("POST", "/jobs", {
             "source": COPIER, "files": [{"name": "in", "file": file}], "collect": ["out"]}).json
-        job = wait_for("the job", lambda: machine.api.ok("GET", f"/jobs/{job['id']}").json,
-                       lambda found: "outputs" in found)
+        job = wait_for("the job", lambda: machine.api.ok("GET", f"/jobs/{job['id']}"),
+                       lambda response: "outputs" in response.json).json
         self.assertEqual(job["worker"], machine.id)
         self.assertEqual(machine.api.ok("GET", f"/files/{job['outputs'][0]['file']}").text, "text!")
         machine.client(f"backup {machine.dir}/backup")

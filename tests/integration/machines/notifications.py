@@ -30,8 +30,8 @@ def write_script(path: Path, text: str) -> Path:
 class Route(unittest.TestCase):
     def await_sender(self, api: Client, seconds: int, sender: str) -> None:
         wait_for(f"the sender {sender}",
-                 lambda: api.send("GET", f"/health?claim_s={seconds}").json["sender"],
-                 lambda found: found == sender)
+                 lambda: api.send("GET", f"/health?claim_s={seconds}"),
+                 lambda response: response.json["sender"] == sender)
 
     def test_a_claim_lasts_until_it_is_given_up_or_expires(self) -> None:
         self.await_sender(second, 3600, "this")

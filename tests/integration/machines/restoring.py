@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: long-volumes
-# test-needs: restic
+# test-needs: iproute2 restic
 """Three machines are lost, and jsl-setup --restore brings back their cluster on a new machine."""
 
 import os
