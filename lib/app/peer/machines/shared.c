@@ -251,18 +251,20 @@ static int collect(Enroll__Shared *shared, const struct jsl_conf *conf, uint64_t
 int shared_read(Enroll__Shared **ret_shared, const char *config, uint64_t id,
 		char errmsg[JSL_CONF_ERRMSG_MAX])
 {
-	Enroll__Shared *shared = malloc(sizeof(*shared));
+	jsl_autofree Enroll__File **files = calloc(SHARED_ITEMS_MAX, sizeof(void *));
+	jsl_autofree char **settings = calloc(SHARED_ITEMS_MAX, sizeof(void *));
+	Enroll__Shared *shared =
+		files != NULL && settings != NULL ? malloc(sizeof(*shared)) : NULL;
 	struct jsl_conf *conf = NULL;
-	int r = -ENOMEM;
+	int r;
 
 	snprintf(errmsg, JSL_CONF_ERRMSG_MAX, "out of memory");
 	if (shared == NULL)
-		return r;
+		return -ENOMEM;
 	enroll__shared__init(shared);
-	shared->settings = calloc(SHARED_ITEMS_MAX, sizeof(void *));
-	shared->files = calloc(SHARED_ITEMS_MAX, sizeof(void *));
-	if (shared->settings != NULL && shared->files != NULL)
-		r = jsl_conf_load(&conf, config, errmsg, JSL_CONF_ERRMSG_MAX);
+	shared->settings = jsl_steal(&settings);
+	shared->files = jsl_steal(&files);
+	r = jsl_conf_load(&conf, config, errmsg, JSL_CONF_ERRMSG_MAX);
 	if (r == 0)
 		r = collect(shared, conf, id, errmsg);
 	jsl_conf_free(conf);
@@ -277,7 +279,7 @@ void shared_free(Enroll__Shared *shared)
 {
 	if (shared == NULL)
 		return;
-	for (size_t i = 0; shared->files != NULL && i < shared->n_files; i++)
+	for (size_t i = 0; i < shared->n_files; i++)
 		if (shared->files[i]->data.len > 0)
 			explicit_bzero(shared->files[i]->data.data,
 				       shared->files[i]->data.len);
