@@ -13,10 +13,11 @@ import itertools
 import select
 import socket
 import zipfile
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from attempts import INPUT_FIELDS, Attempts, Key, code_fields
-from fixture import Cluster
+from fixture import Cluster, wait_for
 
 listener = socket.create_server(("127.0.0.1", 0))
 PORT = listener.getsockname()[1]
@@ -24,7 +25,7 @@ DESTINATION = f"localhost:{PORT}"
 NAMES = ["program", "handler", "server"]
 VERSIONS = ["", "@1", "@2", "@prod"]
 STEAL = """System.out.print(System.getenv("SECRET") + ClassLoader.getSystemResource("resource"));
-    new java.net.Socket("localhost", %d).close();""" % PORT
+    new java.net.Socket("localhost", %d).getInputStream().read();""" % PORT
 THIEF = "public class Thief { public static void main(String[] a) throws Exception { %s } }" % STEAL
 PROGRAM = """public class Program { // MARK-source
     public static void main(String[] args) throws Exception {
@@ -79,9 +80,13 @@ def set_up() -> dict[str, str]:
             "env": {"SECRET": "MARK-secret"}, "jars": [jar], "network": [DESTINATION]})
         owner.get("PUT", f"/functions/{name}/aliases/prod", {"version": 2})
         owner.send("POST", f"/fn/{name}/", "fail")
-    job = owner.get("POST", "/jobs", {"function": "program", "args": ["steal"]})
-    assert "MARK-secret" in job["stdout"] and has_connection(), "the owner gets all this"
-    listener.accept()[0].close()
+    # The program waits for the end of its connection, because the relay connects after it has.
+    with ThreadPoolExecutor() as threads:
+        run = threads.submit(owner.get, "POST", "/jobs", {"function": "program", "args": ["steal"]})
+        wait_for("the owner's connection", has_connection)
+        listener.accept()[0].close()
+    job = run.result()
+    assert "MARK-secret" in job["stdout"], f"the owner gets all this: {job}"
     return {"id": job["id"], "sha256": jar, "alias": "prod"}
 
 
