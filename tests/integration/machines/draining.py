@@ -11,7 +11,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from typing import Iterator
 
-from fixture import wait_for
+from fixture import same, wait_for
 from grown import GrownCluster, Machine
 from ledger_function import Ledger
 from repositories import RESTIC
@@ -52,7 +52,8 @@ def client_that_follows_the_probe() -> Iterator[None]:
             yield
         finally:
             done.set()
-        assert shop.lines() == before + client.result()
+        rows = client.result()
+    same("the rows", before + rows, shop.lines())
 
 
 class Draining(unittest.TestCase):

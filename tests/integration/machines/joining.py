@@ -56,7 +56,7 @@ class Growth(Case):
         job = machine.api.ok("POST", "/jobs", {
             "source": COPIER, "files": [{"name": "in", "file": file}], "collect": ["out"]}).json
         job = wait_for("the job", lambda: machine.api.ok("GET", f"/jobs/{job['id']}"),
-                       lambda response: "outputs" in response.json).json
+                       lambda response: response.json["worker"] is not None).json
         self.assertEqual(job["worker"], machine.id)
         self.assertEqual(machine.api.ok("GET", f"/files/{job['outputs'][0]['file']}").text, "text!")
         machine.client(f"backup {machine.dir}/backup")

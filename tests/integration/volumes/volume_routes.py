@@ -77,6 +77,11 @@ DECISIONS: dict[str, tuple[set[str], Any]] = {
     "DELETE /keys/{name}": (ADMINS, None),
     "POST /keys/{name}/secret": (ADMINS, None),
     "POST /voters": (ADMINS, None),
+    "POST /invitations": (ADMINS, None),
+    "DELETE /invitations/{id}": (ADMINS, None),
+    "POST /machines/{id}/drain": (ADMINS, None),
+    "POST /machines/{id}/resume": (ADMINS, None),
+    "DELETE /machines/{id}": (ADMINS, None),
 }
 
 cluster = Cluster(token="token-of-the-test").start()
