@@ -104,6 +104,11 @@ class Machine:
         return [problem["code"] for problem in self.api.send("GET", "/health").json["problems"]]
 
     def await_voters(self, *ids: int) -> None:
+        def is_working() -> bool:
+            own = self.machines().get(self.id, {})
+            return (own.get("state") == "active" and {"worker", "gateway"} <= set(own["roles"])
+                    and "memory_mb" in own and (self.data / f"peer-{self.id}/members").exists())
+
         def has_settled() -> bool:
             listed = self.api.retry("GET", "/machines").json
             voters = tuple(m["id"] for m in listed["machines"] if "voter" in m["roles"])
@@ -112,6 +117,7 @@ class Machine:
             current = tuple(v["id"] for v in health["voters"] if v["journal"] == "open")
             return voters == current == ids and not (listed["changes_voters"] or health["problems"])
 
+        wait_for(f"machine {self.id} to work", is_working)
         wait_for(f"the voters {ids}, in good health", has_settled)
 
 

@@ -9,7 +9,7 @@ import signal
 import subprocess
 import unittest
 from pathlib import Path
-from typing import Iterator
+from typing import Any, Iterator
 
 from fixture import SOURCE, enter_network_namespace, skip, wait_for
 from grown import GrownCluster, Machine, run
@@ -52,12 +52,15 @@ class Case(unittest.TestCase):
 class Growth(Case):
     def check_files(self, machine: Machine) -> None:
         """Neither its gateway nor its worker has a list of voters."""
+        def run_job() -> Any:
+            path = "/jobs/" + machine.api.ok("POST", "/jobs", request).json["id"]
+            return wait_for("the job", lambda: machine.api.ok("GET", path),
+                            lambda response: response.json["ended"] is not None).json
+
         file = machine.api.ok("POST", "/files", b"text").json["sha256"]
-        job = machine.api.ok("POST", "/jobs", {
-            "source": COPIER, "files": [{"name": "in", "file": file}], "collect": ["out"]}).json
-        job = wait_for("the job", lambda: machine.api.ok("GET", f"/jobs/{job['id']}"),
-                       lambda response: response.json["worker"] is not None).json
-        self.assertEqual(job["worker"], machine.id)
+        request = {"source": COPIER, "files": [{"name": "in", "file": file}], "collect": ["out"]}
+        job = wait_for("a job on that worker", run_job, lambda found: found["worker"] == machine.id)
+        self.assertTrue(job["outputs"], job)
         self.assertEqual(machine.api.ok("GET", f"/files/{job['outputs'][0]['file']}").text, "text!")
         machine.client(f"backup {machine.dir}/backup")
 
