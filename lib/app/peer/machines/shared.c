@@ -261,7 +261,7 @@ int shared_read(Enroll__Shared **ret_shared, const char *config, uint64_t id,
 	snprintf(errmsg, JSL_CONF_ERRMSG_MAX, "out of memory");
 	if (shared == NULL)
 		return -ENOMEM;
-	enroll__shared__init(shared);
+	*shared = (Enroll__Shared)ENROLL__SHARED__INIT;
 	shared->settings = jsl_steal(&settings);
 	shared->files = jsl_steal(&files);
 	r = jsl_conf_load(&conf, config, errmsg, JSL_CONF_ERRMSG_MAX);
