@@ -251,20 +251,18 @@ static int collect(Enroll__Shared *shared, const struct jsl_conf *conf, uint64_t
 int shared_read(Enroll__Shared **ret_shared, const char *config, uint64_t id,
 		char errmsg[JSL_CONF_ERRMSG_MAX])
 {
-	jsl_autofree Enroll__File **files = calloc(SHARED_ITEMS_MAX, sizeof(void *));
-	jsl_autofree char **settings = calloc(SHARED_ITEMS_MAX, sizeof(void *));
-	Enroll__Shared *shared =
-		files != NULL && settings != NULL ? malloc(sizeof(*shared)) : NULL;
+	Enroll__Shared *shared = malloc(sizeof(*shared));
 	struct jsl_conf *conf = NULL;
-	int r;
+	int r = -ENOMEM;
 
 	snprintf(errmsg, JSL_CONF_ERRMSG_MAX, "out of memory");
 	if (shared == NULL)
-		return -ENOMEM;
+		return r;
 	*shared = (Enroll__Shared)ENROLL__SHARED__INIT;
-	shared->settings = jsl_steal(&settings);
-	shared->files = jsl_steal(&files);
-	r = jsl_conf_load(&conf, config, errmsg, JSL_CONF_ERRMSG_MAX);
+	shared->settings = calloc(SHARED_ITEMS_MAX, sizeof(void *));
+	shared->files = calloc(SHARED_ITEMS_MAX, sizeof(void *));
+	if (shared->settings != NULL && shared->files != NULL)
+		r = jsl_conf_load(&conf, config, errmsg, JSL_CONF_ERRMSG_MAX);
 	if (r == 0)
 		r = collect(shared, conf, id, errmsg);
 	jsl_conf_free(conf);
