@@ -133,6 +133,7 @@ static int dispatch(struct jsl_journal *j, const struct jsl_journal_event *ev)
 		break;
 	case JSL_JOURNAL_EV_LEARN:
 		j->learner = ev->id;
+		j->leader.is_wanted |= ev->id != 0; /* only an open journal is sent */
 		jsl_journal__peers_arrange(j);
 		break;
 	case JSL_JOURNAL_EV_RECONFIG: return jsl_journal__leader_reconfig(j, ev->voters);

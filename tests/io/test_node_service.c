@@ -210,6 +210,21 @@ static void on_change(void *arg, enum jsl_node_change_end change_end)
 	t.change_end = change_end;
 }
 
+START_TEST(l14_adding_a_voter_is_a_first_use)
+{
+	struct jsl_node *learner;
+
+	begin(LEASE_MS);
+	learner = new_node(2, LEASE_MS);
+	ck_assert_int_eq(
+		jsl_node_change(t.node, JSL_NODE_ADD_VOTER, 2, NULL, on_change, NULL), 0);
+	RUN_UNTIL(t.base, t.change_end != 0);
+	ck_assert_int_eq(t.change_end, JSL_NODE_CHANGE_DONE);
+	jsl_node_free(learner);
+	end();
+}
+END_TEST
+
 START_TEST(l19_a_change_waits_for_a_fresh_approval)
 {
 	struct jsl_node *learner;
@@ -286,7 +301,8 @@ START_TEST(a_voter_without_a_journal_cannot_serve)
 }
 END_TEST
 
-SUITE_MAIN("node_service", l19_a_change_waits_for_a_fresh_approval,
+SUITE_MAIN("node_service", l14_adding_a_voter_is_a_first_use,
+	   l19_a_change_waits_for_a_fresh_approval,
 	   a_service_runs_a_job_and_answers_in_its_session,
 	   a_leader_is_current_before_and_long_after_an_append,
 	   a_snapshot_in_parts_is_loaded_whole, a_voter_without_a_journal_cannot_serve)
