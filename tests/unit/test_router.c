@@ -714,6 +714,26 @@ START_TEST(v2_a_call_waits_for_the_worker_of_its_volume)
 }
 END_TEST
 
+START_TEST(v7_a_held_call_follows_its_volume_without_a_tick)
+{
+	struct jsl_version_settings version = single;
+	struct jsl_router_call c = {.wait_ms = 20000};
+	struct jsl_router *r = jsl_router_new(1);
+	struct jsl_router_action a;
+
+	version.worker = JSL_NO_WORKER;
+	ck_assert_int_eq(set_members(r, 2), 0);
+	ck_assert_int_eq(jsl_router_call(r, NOW_US, &version, &c), 0);
+	ck_assert(!jsl_router_next(r, NOW_US, &a));
+	version.worker = 2;
+	jsl_router_describe(r, &version);
+	ck_assert(jsl_router_next(r, NOW_US, &a));
+	ck_assert(a.kind == JSL_ROUTER_SEND && a.worker == 2);
+	jsl_router_cancel(r, &c);
+	jsl_router_free(r);
+}
+END_TEST
+
 START_TEST(v2_the_instance_of_a_volume_gets_no_successor)
 {
 	struct jsl_version_settings version = single;
@@ -732,6 +752,7 @@ END_TEST
 
 SUITE_MAIN("router", v2_calls_follow_the_volume_also_to_a_draining_worker,
 	   v2_a_call_waits_for_the_worker_of_its_volume,
+	   v7_a_held_call_follows_its_volume_without_a_tick,
 	   v2_the_instance_of_a_volume_gets_no_successor,
 	   an_answer_of_0_4_names_no_version,
 	   w2_only_a_load_that_outlasts_a_start_spreads,

@@ -745,6 +745,7 @@ void jsl_seating_describe(struct jsl_seating *s,
 	    version->worker != s->version.worker || version->needs != s->version.needs ||
 	    version->rollout != s->version.rollout)
 		s->edition = 0;
+	s->roster->news |= version->worker != s->version.worker;
 	s->version = *version;
 	s->version.max_instances = max_instances;
 	s->version.jdk = s->jdk;

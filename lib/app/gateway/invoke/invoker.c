@@ -471,6 +471,7 @@ static void on_endpoint(void *arg, uint64_t number)
 		return;
 	version = jsl_version_settings_of(e);
 	jsl_router_describe(v->router, &version);
+	wake(v);
 }
 
 bool jsl_invoker_has_worker(struct jsl_invoker *v)
