@@ -796,6 +796,23 @@ START_TEST(only_a_lost_volume_is_recovered_and_its_old_copy_stays)
 }
 END_TEST
 
+START_TEST(the_volumes_of_a_lost_worker_spread_over_the_others)
+{
+	struct sim_draft *second;
+
+	begin_with_repository();
+	EXPECT(mount_as("owner", "g"), OK);
+	sim_crash(NODE(HOME));
+	PASS(5000);
+	EXPECT(recover_as(NULL), OK);
+	second = recover_as(NULL);
+	second->rpc.name = (char *)"g";
+	EXPECT(second, OK);
+	ck_assert(record("f")->move->worker == 2 && record("g")->move->worker == 1);
+	finish();
+}
+END_TEST
+
 static struct sim_draft *start_empty(void)
 {
 	struct sim_draft *d = on_volume(KIND(RECOVER_VOLUME), NULL, "f");
@@ -940,6 +957,7 @@ SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   a_move_waits_for_the_seal_and_then_for_the_data,
 	   a_failed_move_leaves_the_source_and_refuses_its_late_commands,
 	   only_a_lost_volume_is_recovered_and_its_old_copy_stays,
+	   the_volumes_of_a_lost_worker_spread_over_the_others,
 	   a_lost_volume_starts_empty_on_a_worker_that_can,
 	   nothing_new_is_stored_while_a_voter_runs_0_5,
 	   workers_that_share_a_repository_compare_its_password,

@@ -32,8 +32,20 @@ static const struct jsl_store_node *find_target(struct jsl_store *s,
 	return NULL;
 }
 
+/* The volumes of a lost machine spread over the workers that have space for them. */
+static bool is_better(const struct jsl_store *s, const Store__Volume *v,
+		      const Store__DiskReport *a, const Store__DiskReport *b)
+{
+	size_t on_a = jsl_state_count_volumes(&s->state, a->disk);
+	size_t on_b = jsl_state_count_volumes(&s->state, b->disk);
+	bool fits_both = jsl_min(a->free_bytes, b->free_bytes) / 2 >= (uint64_t)v->size_mb
+									      << 20;
+
+	return fits_both && on_a != on_b ? on_a < on_b : a->free_bytes > b->free_bytes;
+}
+
 /*
- * The roomiest usable worker among those that have the same repository as the lister, or
+ * The best usable worker among those that have the same repository as the lister, or
  * among all for an empty volume. If none is usable, one whose obstacle is worth naming;
  * or 0.
  */
@@ -51,7 +63,7 @@ static uint64_t choose_target(struct jsl_store *s, const Store__RpcRequest *rpc,
 
 		if (jsl_store__target_obstacle(s, v, n, rpc->empty) != NULL ||
 		    (!rpc->empty && n->disk->repository != shared) ||
-		    (is_usable && n->disk->free_bytes <= best->disk->free_bytes))
+		    (is_usable && !is_better(s, v, n->disk, best->disk)))
 			continue;
 		best = n;
 		is_usable = true;

@@ -37,7 +37,7 @@ bool jsl_volume_names_disk(const Store__Volume *v, uint64_t disk)
 
 /* ---- limits ---- */
 
-bool jsl_state_disk_has_room(const struct jsl_state *st, uint64_t disk)
+size_t jsl_state_count_volumes(const struct jsl_state *st, uint64_t disk)
 {
 	size_t n = 0;
 
@@ -47,7 +47,12 @@ bool jsl_state_disk_has_room(const struct jsl_state *st, uint64_t disk)
 		n += v->disk == disk ||
 		     (v->move != NULL && v->move->target->disk == disk);
 	}
-	return n < JSL_STATE_VOLUMES_PER_DISK;
+	return n;
+}
+
+bool jsl_state_disk_has_room(const struct jsl_state *st, uint64_t disk)
+{
+	return jsl_state_count_volumes(st, disk) < JSL_STATE_VOLUMES_PER_DISK;
 }
 
 uint64_t jsl_state_other_volumes_mb(const struct jsl_state *st, const Store__Volume *v)

@@ -52,6 +52,8 @@ Store__Volume *jsl_state_volume(const struct jsl_state *st, uint64_t id);
 /** The volume that is attached to @name, or NULL. The function need not exist. */
 Store__Volume *jsl_state_volume_of(const struct jsl_state *st, const char *name);
 
+/** The number of records that are on @disk or on their way there. */
+size_t jsl_state_count_volumes(const struct jsl_state *st, uint64_t disk);
 /** True if @disk can take another record. */
 bool jsl_state_disk_has_room(const struct jsl_state *st, uint64_t disk);
 
