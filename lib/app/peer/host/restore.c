@@ -83,13 +83,22 @@ static void restore_until_probe(struct host *h, uint64_t now_us)
 	}
 }
 
+/* The configuration of a machine that has joined names no other peer (M1). */
+static bool has_other_peers(const struct host *h)
+{
+	const Store__Machines *machines = jsl_catalog_machines(h->catalog);
+
+	return h->owner->daemon->conf->n_peers > 1 ||
+	       (machines != NULL && machines->n_of > 1);
+}
+
 void host__begin_restore(struct host *h, uint64_t now_us)
 {
 	struct host_restore *r = &h->restore;
 
 	if (r->list.memos == NULL || r->begin_us != 0)
 		return;
-	r->begin_us = now_us + (h->owner->daemon->conf->n_peers > 1 ? GOSSIP_US : 0);
+	r->begin_us = now_us + (has_other_peers(h) ? GOSSIP_US : 0);
 	host__schedule(h, r->begin_us);
 }
 
