@@ -312,9 +312,13 @@ static void change_voters(void *arg, enum jsl_node_change change, uint64_t id)
 {
 	struct peer_store *p = arg;
 
-	if (p->changing == 0 &&
-	    jsl_node_change(node_of(p), change, id, NULL, on_voters_changed, p) == 0)
+	if (jsl_node_change(node_of(p), change, id, NULL, on_voters_changed, p) == 0)
 		p->changing = id;
+}
+
+static bool is_changing_voters(void *arg)
+{
+	return ((const struct peer_store *)arg)->changing != 0;
 }
 
 static struct jsl_files_bounds file_bounds(const struct jsl_conf *conf)
@@ -328,9 +332,10 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 {
 	const struct jsl_conf *conf = owner->daemon->conf;
 	static const struct jsl_store_io io = {
-		append,		ask,	   tell,       claim,	 queue,
-		queue_stats,	output,	   use_format, lease_ms, has_worker,
-		approve_change, add_hosts, log_run,    warn,	 change_voters};
+		append,	  ask,	       tell,	       claim,
+		queue,	  queue_stats, output,	       use_format,
+		lease_ms, has_worker,  approve_change, add_hosts,
+		log_run,  warn,	       change_voters,  is_changing_voters};
 	struct jsl_store_opts opts = {.io = &io,
 				      .arg = p,
 				      .id = owner->self->id,

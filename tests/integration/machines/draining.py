@@ -100,6 +100,7 @@ class Draining(unittest.TestCase):
         self.assertIn("has been removed", lost.api.send("GET", "/fn/page/").text)
         copy = wait_for("the old copy", lambda: [
             v["id"] for v in first.api.ok("GET", "/volumes").json["volumes"] if v.get("old_copy")])
+        wait_for("the gateway to see it", lambda: lost.address in first.client("status"))
         archive = first.api.ok("GET", f"/volumes/{copy[0]}/export").data
         self.assertEqual(unpack(archive)["rows"].split()[-1], b"late")
         self.assertEqual(first.machines()[lost.id]["functions"], 0)

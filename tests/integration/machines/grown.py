@@ -112,10 +112,7 @@ class Machine:
         def has_settled() -> bool:
             listed = self.api.retry("GET", "/machines").json
             voters = tuple(m["id"] for m in listed["machines"] if "voter" in m["roles"])
-            health = self.api.send("GET", "/health").json
-            # A new voter tolerates the loss of another one only when it has caught up.
-            current = tuple(v["id"] for v in health["voters"] if v["journal"] == "open")
-            return voters == current == ids and not (listed["changes_voters"] or health["problems"])
+            return voters == ids and not (listed["changes_voters"] or self.problems())
 
         wait_for(f"machine {self.id} to work", is_working)
         wait_for(f"the voters {ids}, in good health", has_settled)

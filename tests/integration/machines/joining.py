@@ -95,6 +95,18 @@ class Growth(Case):
         self.assertEqual((fourth.id, fourth.gateway.id), (4, 103))
         fourth.await_voters(2, 3, 4)
 
+    def test_the_first_machine_may_die_as_soon_as_the_third_has_joined(self) -> None:
+        def has_joined(listed: Any) -> bool:
+            """jsl-setup --join waits for the same."""
+            return listed["machines"][2]["state"] == "active" and not listed["changes_voters"]
+
+        self.cluster.add_machine()
+        third = self.cluster.add_machine()
+        wait_for("the join", lambda: third.api.retry("GET", "/machines").json, has_joined,
+                 interval_s=0.001)
+        self.first.kill()
+        wait_for("a write", lambda: third.api.send("PUT", "/keys/ann").status in (200, 201))
+
     def test_the_only_voter_can_be_removed(self) -> None:
         self.assertIn("last worker", self.first.client("machine 1 remove --yes", 125))
         self.assertIn("no machine 7", self.first.client("machine 7 drain", 125))

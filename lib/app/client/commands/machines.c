@@ -114,9 +114,12 @@ static void print_progress(const json_t *m, char **last)
 	*last = line;
 }
 
-/* Waits while the machine is in the state @during. Returns its last description (given).
+/*
+ * Waits while the machine is in the state @during. Returns its last description (given).
+ * Only the removal of a lost machine can end while the machine has volumes.
  */
-static json_t *await_end(const struct client *c, const char *id, const char *during)
+static json_t *await_end(const struct client *c, const char *id, const char *during,
+			 bool is_lost)
 {
 	jsl_autofree char *last = NULL;
 
@@ -131,7 +134,7 @@ static json_t *await_end(const struct client *c, const char *id, const char *dur
 		if (!is_in_state(m, during))
 			return m != NULL ? json_incref(m) : json_object();
 		if (json_is_false(json_object_get(m, "up")) && count_volumes(m) > 0 &&
-		    !json_is_true(json_object_get(body, "changes_voters")))
+		    !is_lost)
 			problem = "the machine is down, and still has volumes";
 		if (problem != NULL) {
 			client_complain("%s. The cluster keeps trying; to give up, run: "
@@ -181,7 +184,7 @@ static void warn_of_majority(const struct client *c, const char *id)
 static int drain(const struct client *c, const char *id)
 {
 	int code = begin(c, id, "POST", "/drain");
-	json_auto_t *m = code == 0 ? await_end(c, id, "draining") : NULL;
+	json_auto_t *m = code == 0 ? await_end(c, id, "draining", false) : NULL;
 
 	if (m == NULL)
 		return code != 0 ? code : CLIENT_EXIT_CLUSTER;
@@ -242,9 +245,10 @@ static int consent(const struct client_line *line, const char *id)
 	return EXIT_FAILURE;
 }
 
-static int finish_removal(const struct client *c, const char *id, size_t lacking)
+static int finish_removal(const struct client *c, const char *id, bool is_lost,
+			  size_t lacking)
 {
-	json_auto_t *m = await_end(c, id, "removing");
+	json_auto_t *m = await_end(c, id, "removing", is_lost);
 
 	if (m == NULL)
 		return CLIENT_EXIT_CLUSTER;
@@ -256,7 +260,9 @@ static int finish_removal(const struct client *c, const char *id, size_t lacking
 		"machine %s is removed; take it out of DNS. Its disk still has the "
 		"cluster secret, the admin token, the credentials and password of the "
 		"snapshots, the keys of certificates, and the secrets of functions. "
-		"Wipe it, or replace them; jsl-setup --rotate replaces the first two",
+		"Wipe it, or replace them; jsl-setup --rotate replaces the first two. "
+		"Without a remote repository, the earlier snapshots of its volumes are "
+		"only on that disk",
 		id);
 	if (lacking == 0)
 		return 0;
@@ -289,7 +295,7 @@ static int remove_machine(const struct client *c, const struct client_line *line
 		lacking -= client_volume_recover(
 				   c, json_array_get(json_array_get(plan, i), 0),
 				   json_array_get(json_array_get(plan, i), 1)) == 0;
-	return finish_removal(c, id, lacking);
+	return finish_removal(c, id, is_lost, lacking);
 }
 
 int client_machine(const struct client *c, const struct client_line *line)

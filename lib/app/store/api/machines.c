@@ -116,7 +116,8 @@ void jsl_store__serve_machines(struct jsl_store *s, struct jsl_store_waiter *w)
 	reply.invitations = d.invitations;
 	reply.n_invitations = d.all.n_invitations;
 	JSL_STORE_SET(&reply, changes_voters,
-		      action == JSL_MACHINE_ADD_VOTER ||
+		      jsl_store__is_changing_voters(s) ||
+			      action == JSL_MACHINE_ADD_VOTER ||
 			      action == JSL_MACHINE_REMOVE_VOTER);
 	reply_machines(s, w, &reply, 0);
 }

@@ -54,8 +54,10 @@ struct jsl_store_io {
 	void (*log_run)(void *arg, const struct jsl_store_logged_run *run);
 	/* Writes a warning to the log of this node. May be NULL. */
 	void (*warn)(void *arg, const char *text);
-	/* Like jsl_node_change(), unless its last change is still open. May be NULL. */
+	/* Like jsl_node_change(). May be NULL, together with is_changing_voters. */
 	void (*change_voters)(void *arg, enum jsl_node_change change, uint64_t id);
+	/* True until that change has ended, for which the voters must catch up (L40). */
+	bool (*is_changing_voters)(void *arg);
 };
 
 struct jsl_store_opts {

@@ -115,6 +115,12 @@ struct jsl_machine_step jsl_store__machine_step(struct jsl_store *s)
 	return jsl_machines_next_step(facts, n, all->wanted_voters);
 }
 
+bool jsl_store__is_changing_voters(const struct jsl_store *s)
+{
+	return s->opts.io->is_changing_voters != NULL &&
+	       s->opts.io->is_changing_voters(s->opts.arg);
+}
+
 /* ---- telling the nodes ---- */
 
 /* The name of a setting of @a that @b lacks or has with another value, or NULL. */
@@ -341,6 +347,8 @@ static bool reconcile(struct jsl_store *s)
 		if (n->machine != NULL && update_record(s, n))
 			return false;
 	}
+	if (jsl_store__is_changing_voters(s))
+		return true;
 	step = jsl_store__machine_step(s);
 	if (step.action >= JSL_MACHINE_FINISH)
 		store_step(s, step);

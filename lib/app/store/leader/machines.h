@@ -28,6 +28,8 @@ struct jsl_machine_facts jsl_store__machine_facts(const struct jsl_store *s, uin
 /** The record of @id, or a new one. It borrows its texts. */
 Store__Machine jsl_store__machine_record(const struct jsl_store *s, uint64_t id);
 struct jsl_machine_step jsl_store__machine_step(struct jsl_store *s);
+/** True while the last step is unfinished, even if its list of voters is in effect. */
+bool jsl_store__is_changing_voters(const struct jsl_store *s);
 
 /** False while the last change of the records is not applied. */
 bool jsl_store__may_put_machines(const struct jsl_store *s);
