@@ -32,15 +32,22 @@ def configure(machine: Machine, bootstrap: str, vote: str) -> None:
 
 
 def await_health() -> None:
-    wait_for("good health", lambda: first.api.try_send("GET", "/health").status == 200
-             and not first.problems())
+    wait_for("good health", lambda: first.api.try_send("GET", "/health"),
+             lambda health: health.status == 200 and not health.json["problems"]
+             and all(voter["journal"] == "open" for voter in health.json["voters"]))
 
 
-def grow_as_before() -> None:
+def found_as_before() -> None:
     for id, machine in enumerate(old, 1):
         configure(machine, "yes" if machine is first else "no", vote="no")
         machine.peer = machine.add_node("peer", id)
     first.gateway = first.add_node("gateway", 100)
+    first.start()
+
+
+def grow_as_before() -> None:
+    configure(first, "no", vote="no")
+    first.stop()
     first.start()
     for machine in old[1:]:
         machine.peer.start()
@@ -54,11 +61,12 @@ class Upgraded(unittest.TestCase):
     """The tests share one cluster, and run in the order of their names."""
 
     def test_1_it_invites_once_all_voters_are_upgraded(self) -> None:
-        grow_as_before()
+        found_as_before()
         shop = Ledger(first.api, "shop").release("v1").add("old")
+        grow_as_before()
         for node in first.gateway, *(machine.peer for machine in reversed(old)):
             if node is not first.gateway:
-                self.assertIn("0.6", first.client("invite", 125))
+                self.assertIn("upgrade", first.client("invite", 125))
             node.stop()
             node.programs = BIN
             node.start()
