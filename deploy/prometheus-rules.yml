@@ -263,7 +263,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Datagrams are refused, cause: {{ $labels.cause }}."
-          description: doc/operations/monitoring.md explains the causes.
+          description: doc/reference/monitoring.md explains the causes.
       - alert: JslLogLost
         expr: increase(jsl_log_lines_lost_total[5m]) > 0
         labels: {severity: warning}

@@ -56,6 +56,7 @@ dist_docreference_DATA = \
 	%D%/reference/jobs.md \
 	%D%/reference/lambda.md \
 	%D%/reference/limits.md \
+	%D%/reference/monitoring.md \
 	%D%/reference/piston.md \
 	%D%/reference/project-file.md
 

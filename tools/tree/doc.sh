@@ -76,15 +76,16 @@ differ() {
 }
 
 monitoring=doc/operations/monitoring.md
+metrics=doc/reference/monitoring.md
 
 # Metrics. In the sources, their names are in rows of tables and in calls of functions.
 sed -nE -e 's/^.*[{]"([a-z_]+)",.*$/\1/p' -e 's/^.*\((out|buf), "([a-z_]+)",.*$/\2/p' \
 	lib/app/daemon/metrics.c lib/app/peer/files/files.c lib/app/peer/host/metrics.c lib/app/gateway/admin/metrics.c \
 	lib/app/peer/volumes/report.c lib/app/gateway/stats/*.c | sed 's/^/jsl_/' | LC_ALL=C sort -u >"$tmp/counted"
-grep '^| [a-z]* | .jsl_' "$monitoring" | grep -o 'jsl_[a-z_]*' | LC_ALL=C sort -u >"$tmp/described"
+grep '^| [a-z]* | .jsl_' "$metrics" | grep -o 'jsl_[a-z_]*' | LC_ALL=C sort -u >"$tmp/described"
 [ -s "$tmp/counted" ] || echo "no metrics found" >>"$tmp/bad"
-differ counted described "a metric that $monitoring does not describe"
-differ described counted "described in $monitoring, but the sources have no such metric"
+differ counted described "a metric that $metrics does not describe"
+differ described counted "described in $metrics, but the sources have no such metric"
 grep -oh 'jsl_[a-z_]*' deploy/prometheus-rules.yml | LC_ALL=C sort -u >"$tmp/alerted"
 differ alerted counted "in deploy/prometheus-rules.yml, but the sources have no such metric"
 
