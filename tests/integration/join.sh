@@ -85,6 +85,17 @@ works_again() {
 }
 works_again || fail "worker 51 gets no jobs"
 
+# Only the leader can tell such a worker which voters store the files of its jobs.
+java_program "$dir/Out.java" Out 'java.nio.file.Files.writeString(java.nio.file.Path.of("out"), "x");'
+jq -Rs '{source: ., collect: ["out"]}' "$dir/Out.java" >"$dir/collect"
+has_ended() { curl -sf "$url/jobs/$1" | tee "$dir/job" | jq -e .ended >/dev/null; }
+collects_on_joined_worker() {
+	wait_for "a job with a file" has_ended "$(curl -sf --json @"$dir/collect" "$url/jobs" | jq -r .id)"
+	same "the file" x "$(curl -s "$url/files/$(jq -r '.outputs[0].file' "$dir/job")")"
+	[ "$(jq .worker "$dir/job")" -ge 50 ]
+}
+wait_for "a job on a joined worker" collects_on_joined_worker
+
 # A second process with the id of a live node is turned away, and says why.
 rc=0
 timeout 30 "$JSL_BIN/jsl-peer" --join "$here:$((port_base + 20))" --cluster test \

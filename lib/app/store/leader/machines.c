@@ -141,10 +141,9 @@ static char *first_difference(const Store__MachineReport *a,
 }
 
 /* M7. Compares each recorded machine with the first one. Returns their number. */
-static size_t find_differences(const struct jsl_store *s,
+static size_t find_differences(const struct jsl_store *s, const Store__Machines *all,
 			       Store__SettingDifference ret[DIFFERENCES_MAX])
 {
-	const Store__Machines *all = s->state.machines;
 	const struct jsl_store_node *first = NULL;
 	size_t count = 0;
 
@@ -168,10 +167,20 @@ static size_t find_differences(const struct jsl_store *s,
 	return count;
 }
 
+/* Even without records, a worker of jsl-peer --join needs the list of voters. */
+static const Store__Machines *machines_to_send(const struct jsl_store *s)
+{
+	static const Store__Machines none = STORE__MACHINES__INIT;
+
+	if (s->state.machines != NULL)
+		return s->state.machines;
+	return s->session.machines.n_voters > 0 ? &none : NULL;
+}
+
 void jsl_store__send_with_machines(struct jsl_store *s, const struct jsl_store_node *n,
 				   Store__Message m)
 {
-	const Store__Machines *all = s->state.machines;
+	const Store__Machines *all = machines_to_send(s);
 	Store__SettingDifference differences[DIFFERENCES_MAX], *list[DIFFERENCES_MAX];
 	Store__Invitation *invitations[JSL_INVITATIONS_MAX];
 	Store__Machines told;
@@ -181,7 +190,7 @@ void jsl_store__send_with_machines(struct jsl_store *s, const struct jsl_store_n
 		told.voters = s->session.machines.voters;
 		told.n_voters = s->session.machines.n_voters;
 		told.differences = list;
-		told.n_differences = find_differences(s, differences);
+		told.n_differences = find_differences(s, all, differences);
 		for (size_t i = 0; i < told.n_differences; i++)
 			list[i] = &differences[i];
 		told.invitations = invitations;
@@ -200,7 +209,7 @@ static void publish(struct jsl_store *s)
 	const Store__Message m = STORE__MESSAGE__INIT;
 
 	s->session.machines.is_stale = false;
-	for (size_t i = 0; s->state.machines != NULL && i < nodes->n; i++)
+	for (size_t i = 0; machines_to_send(s) != NULL && i < nodes->n; i++)
 		jsl_store__send_with_machines(s, jsl_order_at(nodes, i), m);
 }
 
