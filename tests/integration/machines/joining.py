@@ -96,14 +96,14 @@ class Growth(Case):
         fourth.await_voters(2, 3, 4)
 
     def test_the_first_machine_may_die_as_soon_as_the_third_has_joined(self) -> None:
-        def has_joined(listed: Any) -> bool:
+        def has_joined() -> bool:
             """jsl-setup --join waits for the same."""
+            listed = third.api.retry("GET", "/machines").json
             return listed["machines"][2]["state"] == "active" and not listed["changes_voters"]
 
         self.cluster.add_machine()
         third = self.cluster.add_machine()
-        wait_for("the join", lambda: third.api.retry("GET", "/machines").json, has_joined,
-                 interval_s=0.001)
+        wait_for("the join", has_joined, interval_s=0.001)
         self.first.kill()
         wait_for("a write", lambda: third.api.send("PUT", "/keys/ann").status in (200, 201))
 
