@@ -42,7 +42,8 @@ stand_in() {
 mapfile -t released < <(awk '/^[0-9]/ { print $1 }' "$JSL_SRC/tools/release/released.txt")
 for release in "${released[@]}"; do
 	old=$dir/$release
-	"$JSL_SRC/tools/release/source.sh" "$release" "$old" include examples lib/libjsl.map || exit
+	"$JSL_SRC/tools/release/source.sh" "$release" "$old" include examples lib/libjsl.map tests ||
+		exit
 	stand_in "$old"
 	for source in "$old"/examples/*.c "$JSL_SRC/tests/integration/compiled.c"; do
 		compile "$old/include" "$old/lib/libjsl.so" "$old/$(basename "$source" .c)" "$source"
