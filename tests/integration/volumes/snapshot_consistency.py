@@ -83,7 +83,21 @@ class Fuseki(Product):
                f"INSERT DATA {{ <a:{number}> <a:first> {number} ; <a:then> <a:last> }}",
                Content_Type="application/sparql-update")
 
+    @staticmethod
+    def repair(journal: Path) -> None:
+        """TDB2 writes the header and the data of an entry separately, and cannot open a journal
+        that ends between them. This is the remedy of products.md, for exactly that case.
+        """
+        rest, header_bytes = journal.read_bytes(), 16
+        while len(rest) > header_bytes:
+            rest = rest[header_bytes + max(0, int.from_bytes(rest[:4], "big", signed=True)):]
+        if len(rest) == header_bytes and int.from_bytes(rest[:4], "big", signed=True) > 0:
+            print(f"{journal} ends within an entry")
+            journal.write_bytes(b"")
+
     def count(self, directories: list[Path]) -> list[int]:
+        for directory in directories:
+            self.repair(directory / "Data-0001/journal.jrnl")
         return count_in_java("CountTriples.java", self.jar, directories)
 
 
