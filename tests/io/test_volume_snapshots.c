@@ -48,6 +48,17 @@ static void add_repository(void)
 	v.opts.on_snapshot = on_snapshot;
 }
 
+/** A test that is not about init need not wait for scrypt in each command. */
+static void add_cheap_repository(void)
+{
+	add_repository();
+	ck_assert_int_eq(
+		system("python3 -B "
+		       "\"$JSL_SRC\"/tests/integration/volumes/cheap_repository.py "
+		       "repository sesame && chown -R --reference=repository repository"),
+		0);
+}
+
 /** Run the shell code @before in place of restic. It may end with: exec restic "$@" */
 static void wrap_restic(const char *before)
 {
@@ -171,7 +182,7 @@ START_TEST(owners_do_not_matter_and_each_stored_path_can_be_restored)
 
 	if (!volume_set_up(AS_STARTED))
 		return;
-	add_repository();
+	add_cheap_repository();
 	wrap_restic("exec restic \"$@\"");
 	/* 20 directories and a file make 4087 bytes, and "/volume/" has 8. */
 	sh("cd -P live; dir=$(printf '%%0200d/' $(seq 20)); mkdir -p $dir\n"
@@ -274,7 +285,7 @@ START_TEST(a_forgotten_snapshot_is_no_twin_and_no_witness)
 
 	if (!volume_set_up(AS_STARTED))
 		return;
-	add_repository();
+	add_cheap_repository();
 	sh("head -c 1M /dev/urandom >live/file; echo kept >mirror/file");
 	run_task(JSL_VOLUME_BACKUP, "live", NULL);
 	strcpy(first, v.snapshot);

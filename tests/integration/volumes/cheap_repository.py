@@ -10,6 +10,7 @@ import hashlib
 import json
 import secrets
 import subprocess
+import sys
 from pathlib import Path
 
 SCRYPT = {"n": 2, "r": 1, "p": 1}
@@ -54,3 +55,7 @@ def write_repository(directory: Path, password: str) -> None:
     (directory / "keys" / hashlib.sha256(key).hexdigest()).write_bytes(key)
     (directory / "config").write_bytes(seal(master, {
         "version": 2, "id": secrets.token_hex(32), "chunker_polynomial": IRREDUCIBLE_POLYNOMIAL}))
+
+
+if __name__ == "__main__":
+    write_repository(Path(sys.argv[1]), sys.argv[2])

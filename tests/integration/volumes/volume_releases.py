@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: ci
+# test-needs: restic
 """V4, V5: a volume keeps its data through releases, failures and its size limit."""
 
 import itertools
@@ -11,10 +12,12 @@ from concurrent.futures import ThreadPoolExecutor
 from fixture import CONNECTION_ERRORS, Cluster, read_events, wait_for
 from fixture.sleep import wait_for_state
 from ledger_function import Ledger
+from repositories import Repository
 from tar_bytes import unpack
 
-cluster = Cluster().start()
-api = cluster.gateway.client
+cluster = Cluster()
+cluster.settings = Repository(cluster).settings()
+api = cluster.start().gateway.client
 
 
 def exported_rows(name: str, query: str = "") -> list[str]:
