@@ -74,6 +74,7 @@ dist_docinternals_DATA = \
 docprotocolsdir = $(docinternalsdir)/protocols
 dist_docprotocols_DATA = \
 	%D%/internals/protocols/deployments.md \
+	%D%/internals/protocols/disks.md \
 	%D%/internals/protocols/election.md \
 	%D%/internals/protocols/files.md \
 	%D%/internals/protocols/functions.md \

@@ -4,6 +4,7 @@ include $(srcdir)/lib/app/store/Makefile.inc
 include $(srcdir)/lib/app/store/backup/Makefile.inc
 include $(srcdir)/lib/app/functions/Makefile.inc
 include $(srcdir)/lib/app/volumes/Makefile.inc
+include $(srcdir)/lib/app/ownership/Makefile.inc
 include $(srcdir)/lib/app/disk/Makefile.inc
 include $(srcdir)/lib/app/logs/Makefile.inc
 include $(srcdir)/lib/app/transfer/Makefile.inc

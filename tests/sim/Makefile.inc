@@ -104,4 +104,5 @@ c_tests += %D%/test_sim_queue
 include $(srcdir)/tests/sim/functions/Makefile.inc
 include $(srcdir)/tests/sim/store/Makefile.inc
 include $(srcdir)/tests/sim/copies/Makefile.inc
+include $(srcdir)/tests/sim/ownership/Makefile.inc
 include $(srcdir)/tests/sim/volumes/Makefile.inc

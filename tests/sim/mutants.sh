@@ -40,6 +40,7 @@ W24|it needs a real kernel; tests/io/test_runner_twin.c provokes its checks
 G3 G6 G8 Q10 S21 W18|they define events, metadata and reports, and guard nothing
 Q1 Q5 Q12 Q16 L15 L19 L20 S10 S36|they are whole mechanisms, not conditions that a switch could remove
 Q8 L34 L39|they are refusals, which their tests provoke directly
+O5|it binds drivers: the simulator has flawed models of one, and tests/integration/disks checks the real one
 M3 M7|they concern sockets and files, which tests/integration/machines checks on real clusters
 S47|it depends on no order of events, and tests/integration/services checks it on a real cluster
 W31 W32|they concern HTTP requests, which tests/integration/api sends to a real cluster

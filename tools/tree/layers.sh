@@ -35,6 +35,7 @@ lib/app/store        | base text spec files                        | pure protob
 lib/app/store/backup | base store/model                            | libc openssl
 lib/app/functions    | base store/model                            | pure protobuf
 lib/app/volumes      | base                                        | pure
+lib/app/ownership    | base                                        | pure
 lib/app/disk         | base                                        | libc event openssl
 lib/app/logs         | base text store/model disk                  | libc event protobuf
 lib/app/transfer/core | base store/model                           | pure
@@ -173,7 +174,7 @@ FILENAME ~ /\/files$/ { known[$0] = 1; next }
 # Functions that a core must not call, although it may include their headers.
 # shellcheck disable=SC2046
 awk '/^[ \t]*(\/\*|\*)/ { next }
-FILENAME ~ /^lib\/(election|gossip|queue|journal|request|cluster|app\/files|app\/store|app\/functions|app\/volumes|app\/transfer\/core)\// &&
+FILENAME ~ /^lib\/(election|gossip|queue|journal|request|cluster|app\/files|app\/store|app\/functions|app\/volumes|app\/ownership|app\/transfer\/core)\// &&
 /(^|[^_a-zA-Z0-9>.])(rand|random|srand|drand48|getenv|system|time|clock|printf)\(/ {
 	print FILENAME ":" FNR ": a core may not call this:" $0
 }' $(cat "$tmp/files") >>"$tmp/bad"
