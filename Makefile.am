@@ -26,6 +26,7 @@ EXTRA_DIST = README COPYING NEWS .clang-format .prettierrc.json bootstrap check.
 	deploy/kubernetes/ingress/gateway.conf deploy/kubernetes/httproute/gateway.conf \
 	deploy/kubernetes/httproute/kustomization.yaml deploy/kubernetes/httproute/httproute.yaml \
 	deploy/kubernetes/volumes/kustomization.yaml deploy/nginx.conf deploy/prometheus-rules.yml
+EXTRA_DIST += $(wildcard $(srcdir)/deploy/disk-rbd/*.py $(srcdir)/deploy/disk-rbd/*/*.py)
 
 # make dist gives the same bytes each time: files in one order, of one owner and
 # mode, and of the time of the commit, or of the tarball that they came from (which may

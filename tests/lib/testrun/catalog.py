@@ -11,8 +11,8 @@ from pathlib import Path
 from .needs import NEEDS
 
 SHARDS = [f"long-{name}" for name in (
-    "apps", "cluster", "console", "functions", "machine", "models", "quiet", "runner", "soak",
-    "upgrades", "volumes")]
+    "apps", "cluster", "console", "disks", "functions", "machine", "models", "quiet", "runner",
+    "soak", "upgrades", "volumes")]
 TIERS = ["check", "ci", "style", "platforms", *SHARDS]
 TAGS = [*TIERS, "alone", "plain", "smoke"]
 NO_TEST = "none"

@@ -14,6 +14,8 @@ NEEDS: dict[str, dict[str, str]] = {
     "aws": {"awscli": "/usr/bin/aws", "python3-boto3": "/usr/lib/python3/dist-packages/boto3"},
     "btrfs": {"btrfs-progs": "mkfs.btrfs"},
     "caddy": {"caddy": "caddy"},
+    "ceph": {"ceph-common": "rbd", "ceph-mon": "ceph-mon", "ceph-osd": "ceph-osd",
+             "rbd-fuse": "rbd-fuse", "systemd": "systemd-socket-activate"},
     "checkstyle": {"checkstyle": "checkstyle"},
     "chromium": {"chromium": os.environ.get("CHROMIUM", "chromium"),
                  "fonts-dejavu-core": "/usr/share/fonts/*/dejavu/DejaVuSans.ttf"},

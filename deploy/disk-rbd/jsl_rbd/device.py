@@ -1,0 +1,121 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""Maps an image to a block device, through a new Ceph client that no other image shares."""
+
+import contextlib
+import os
+import subprocess
+import time
+from pathlib import Path
+from typing import Iterator, NamedTuple
+
+from .image import Image
+from .request import Request
+from .system import Refusal, run, source_of
+
+KERNEL_DEVICES = Path("/sys/bus/rbd/devices")
+POLL_S = 0.01
+UMOUNT_FAILED = 32
+FUSE_WRITE_KB = "128"  # FUSE would split a larger write, which could then succeed in part
+
+
+class Device(NamedTuple):
+    path: str
+    address: str  # of its client
+
+
+def credentials(request: Request) -> list[str]:
+    return ["--conf", request.config.ceph_conf, "--id", request.config.ceph_user]
+
+
+class KernelMapper:
+    def __init__(self, request: Request) -> None:
+        self.request, self.spec = request, f"{request.pool}/{request.image}"
+
+    @contextlib.contextmanager
+    def map(self, _image: Image) -> Iterator[Device]:
+        path = run("rbd", "map", *credentials(self.request), "--options", "noshare", self.spec)
+        entry = KERNEL_DEVICES / path.removeprefix("/dev/rbd")
+        yield Device(path, (entry / "client_addr").read_text().strip())
+
+    def unmap(self) -> None:
+        for entry in KERNEL_DEVICES.iterdir():
+            with contextlib.suppress(FileNotFoundError):  # another disk is being unmapped
+                spec = "/".join((entry / name).read_text().strip() for name in ("pool", "name"))
+                if spec == self.spec:
+                    run("rbd", "unmap", *credentials(self.request), f"/dev/rbd{entry.name}")
+
+    def grow(self) -> None:
+        run("rbd", "resize", *credentials(self.request), "--no-progress",
+            f"--size={self.request.size_bytes}B", self.spec)
+
+    def refresh(self, path: str) -> None:
+        (KERNEL_DEVICES / path.removeprefix("/dev/rbd") / "refresh").write_text("1")
+
+
+class FuseMapper:
+    """rbd-fuse shows the image as a file, which becomes a loop device."""
+
+    def __init__(self, request: Request) -> None:
+        self.request, self.mount_point = request, request.directory / "fuse"
+        self.file = self.mount_point / request.image
+
+    def start(self) -> None:
+        """rbd-fuse ignores a failed flush, and takes a failed read for the end of the file.
+
+        It must therefore have neither a cache nor a timeout.
+        """
+        log = self.request.directory / "fuse.log"
+        self.mount_point.mkdir(exist_ok=True)
+        with log.open("w") as output:
+            fuse = subprocess.Popen(
+                ["rbd-fuse", *credentials(self.request), "--rbd-cache=false",
+                 "--rados-osd-op-timeout=0", "-f",
+                 "-p", self.request.pool, "-r", self.request.image, self.mount_point],
+                stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
+        end = time.monotonic() + self.request.config.timeout_s
+        while source_of(self.mount_point) is None:
+            if fuse.poll() is not None or time.monotonic() > end:
+                fuse.kill()
+                raise Refusal(f"rbd-fuse has not started; see {log}")
+            time.sleep(POLL_S)
+
+    @contextlib.contextmanager
+    def map(self, image: Image) -> Iterator[Device]:
+        earlier = image.local_clients()
+        self.start()
+        path = run("losetup", "--find", "--show", self.file)
+        with open(path, "rb"):
+            run("losetup", "--detach", path)  # takes effect when its last user has gone
+            Path(f"/sys/block/{Path(path).name}/queue/max_sectors_kb").write_text(FUSE_WRITE_KB)
+            clients = image.local_clients() - earlier
+            if len(clients) != 1:
+                raise Refusal(f"{image} has {len(clients)} new clients on this machine; try again")
+            yield Device(path, clients.pop())
+
+    def abort(self) -> None:
+        """Fails all I/O at once, even if the mount is busy and so stays."""
+        run("umount", "--force", "--no-canonicalize", self.mount_point, accepted=(0, UMOUNT_FAILED))
+
+    def unmap(self) -> None:
+        """The kernel releases the file of a loop device a moment after its last use."""
+        end = time.monotonic() + self.request.config.timeout_s
+        while source_of(self.mount_point) is not None:
+            run("umount", "--no-canonicalize", self.mount_point,
+                accepted=(0, UMOUNT_FAILED) if time.monotonic() < end else (0,))
+            time.sleep(POLL_S)
+
+    def grow(self) -> None:
+        os.truncate(self.file, self.request.size_bytes)
+
+    def refresh(self, path: str) -> None:
+        run("losetup", "--set-capacity", path)
+
+
+def mapper(request: Request) -> KernelMapper | FuseMapper:
+    if not KERNEL_DEVICES.exists():
+        with contextlib.suppress(OSError, Refusal):
+            run("modprobe", "rbd")
+    fuse = FuseMapper(request)
+    if KERNEL_DEVICES.exists() and source_of(fuse.mount_point) is None:
+        return KernelMapper(request)
+    return fuse

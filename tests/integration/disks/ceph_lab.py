@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""A Ceph cluster with authentication on loopback, and machines that run the driver against it."""
+
+import json
+import os
+import signal
+import subprocess
+import uuid
+from pathlib import Path
+
+from fixture import SOURCE, WAIT_S, Process, wait_for
+
+DRIVER = SOURCE / "deploy/disk-rbd"
+
+
+class Ceph:
+    """It has one monitor and one OSD, and the user jsl can reach only the pool jsl."""
+
+    def __init__(self, directory: Path, host: str = "127.0.0.1") -> None:
+        self.dir, self.conf = directory, directory / "ceph.conf"
+        self.daemons: list[Process] = []
+        settings = dict(
+            fsid=uuid.uuid4(), mon_host=f"[v2:{host}:3300,v1:{host}:6789]", run_dir=directory,
+            crash_dir=directory, keyring=f"{directory}/$name.key", log_file="/dev/null",
+            mon_cluster_log_file="/dev/null", mon_data=f"{directory}/mon", mon_data_avail_crit=1,
+            osd_data=f"{directory}/osd", bluestore_block_size=4 << 30, osd_pool_default_size=1,
+            paxos_propose_interval=0.1, osd_mon_report_interval=1, mon_tick_interval=1)
+        self.conf.write_text("[global]\n" + "".join(f"{k} = {v}\n" for k, v in settings.items()))
+
+    def run(self, program: str, *words: str | Path) -> str:
+        return subprocess.check_output([program, "--conf", self.conf, *words], text=True,
+                                       timeout=WAIT_S)
+
+    def admin(self, command: str, *more: str | Path) -> str:
+        return self.run("ceph", *command.split(), *more)
+
+    def start_daemon(self, kind: str, id: str, *mkfs_options: str | Path) -> None:
+        (self.dir / kind).mkdir()
+        self.run(f"ceph-{kind}", "-i", id, "--mkfs", *mkfs_options)
+        self.daemons.append(Process([f"ceph-{kind}", "--conf", self.conf, "-i", id, "-d"],
+                                    self.dir / f"{kind}.log"))
+
+    def add_user(self, name: str, mon: str, osd: str) -> None:
+        self.admin(f"auth get-or-create {name}", "mon", mon, "osd", osd,
+                   "-o", self.dir / f"{name}.key")
+
+    def start(self) -> None:
+        keys, osd = self.dir / "client.admin.key", str(uuid.uuid4())
+        subprocess.check_call(["ceph-authtool", "-C", keys, "-g", "-n", "mon."])
+        subprocess.check_call(["ceph-authtool", keys, "-g", "-n", "client.admin",
+                               "--cap", "mon", "allow *", "--cap", "osd", "allow *"])
+        self.start_daemon("mon", "a", "--keyring", keys)
+        self.admin(f"osd new {osd}")
+        self.add_user("osd.0", "allow profile osd", "allow *")
+        self.start_daemon("osd", "0", "--osd-uuid", osd)
+        for pool in "jsl", "other":
+            self.admin(f"osd pool create {pool} 8")
+        self.run("rbd", "pool", "init", "jsl")
+        self.add_user("client.jsl", "profile rbd", "profile rbd pool=jsl")
+
+    def stop(self) -> None:
+        for daemon in self.daemons:
+            daemon.end()
+
+    def blocklist(self) -> dict[str, str]:
+        """The end of each entry, by its address."""
+        return dict(json.loads(self.admin("osd dump --format json"))["blocklist"])
+
+
+class Machine:
+    """A root service with its own directory. Programs in `bin` replace those of the system."""
+
+    def __init__(self, ceph: Ceph, name: str, **settings: object) -> None:
+        self.dir = ceph.dir / name
+        self.bin, self.conf, self.socket = (self.dir / n for n in ("bin", "conf", "socket"))
+        self.bin.mkdir(parents=True)
+        settings = dict(pools=["jsl", "other", "absent"], ceph_conf=str(ceph.conf),
+                        directory=str(self.dir), user="nobody") | settings
+        self.conf.write_text("".join(f"{k} = {json.dumps(v)}\n" for k, v in settings.items()))
+        self.service = Process(
+            ["systemd-socket-activate", "--accept", "--inetd", "--listen", self.socket,
+             "/usr/bin/python3", "-B", "-m", "jsl_rbd", self.conf], self.dir / "log", cwd=DRIVER,
+            env={"PATH": f"{self.bin}:/usr/sbin:/usr/bin"})
+        wait_for("the service", self.socket.exists)
+
+    def stop(self) -> None:
+        self.service.end(signal.SIGTERM)
+
+    def begin(self, verb: str, variables: dict[str, str]) -> subprocess.Popen[str]:
+        return subprocess.Popen(
+            [DRIVER / "rbd_driver.py", verb], text=True, stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT, env=variables | {"JSL_RBD_SOCKET": str(self.socket)})
+
+    def hold(self, program: str) -> Path:
+        """Its next run waits until the returned FIFO has been opened and closed."""
+        gate = self.dir / f"gate-{uuid.uuid4()}"
+        os.mkfifo(gate)
+        (self.bin / program).write_text(f'#!/bin/sh\nrm "$0"\ncat {gate}\nexec {program} "$@"\n')
+        (self.bin / program).chmod(0o755)
+        return gate
