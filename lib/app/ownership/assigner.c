@@ -39,7 +39,8 @@ void jsl_assigner_init(struct jsl_assigner *a, uint64_t now_us,
 static void take_status(struct jsl_assigner *a, uint64_t now_us,
 			enum jsl_disk_status status)
 {
-	if (a->status == JSL_DISK_SERVING && now_us >= a->status_us + STABLE_US)
+	if (a->status == JSL_DISK_SERVING && now_us >= a->status_us + STABLE_US &&
+	    JSL_RULE(O4_STABLE))
 		a->n_failures = 0;
 	if (status <= a->status || jsl_disk_status_is_final(a->status))
 		return;

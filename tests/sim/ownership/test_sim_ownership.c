@@ -143,6 +143,14 @@ static void failing_attempts_slow_down_and_reach_each_worker(void)
 		k->driver.is_broken = false;
 }
 
+static void a_minute_of_serving_ends_the_pauses(void)
+{
+	pass(SECONDS(61));
+	jsl_holder_fail(&owner()->holder);
+	owner()->has_news = true;
+	expect_service_after(SECONDS(3), "O4: old failures delay a takeover");
+}
+
 static void a_restored_store_waits_for_the_adoption(struct jsl_disk_record backup)
 {
 	backup.owner.id = 0;
@@ -177,6 +185,7 @@ static bool run_seed(uint64_t seed, enum flaw flaw, bool is_tracing)
 	a_handover_waits_for_no_lease();
 	a_takeover_follows_the_lease();
 	failing_attempts_slow_down_and_reach_each_worker();
+	a_minute_of_serving_ends_the_pauses();
 	a_restored_store_waits_for_the_adoption(backup);
 	free(w.messages);
 	if (w.failure != NULL && flaw == NO_FLAW)
