@@ -35,7 +35,7 @@ class Disk:
                 and source_of(self.mount_point) is not None)
 
     def abort_fenced_client(self) -> None:
-        """A fenced rbd-fuse can keep an unmount or an earlier verb waiting for minutes."""
+        """A fenced rbd-fuse can hold its I/O instead of failing it, which blocks its users."""
         before, fuse = self.attachment(), FuseMapper(self.request)
         if not before[1] or source_of(fuse.mount_point) is None:
             return
@@ -170,10 +170,10 @@ def carry_out(request: Request) -> str:
         raise Refusal(f"there is no verb {request.verb!a:.80}; the verbs are: {', '.join(VERBS)}")
     disk = Disk(request)
     request.directory.mkdir(parents=True, exist_ok=True)
+    disk.abort_fenced_client()
     with open(os.open(request.directory / "lock", os.O_CREAT, 0o600)) as lock:
         try:
             if request.verb != "check":
-                disk.abort_fenced_client()
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise Refusal("an earlier request for this disk is still running on this machine; "

@@ -14,7 +14,7 @@ import sys
 import tempfile
 import time
 import unittest
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 from pathlib import Path
 from typing import Any, Iterator
 
@@ -26,8 +26,9 @@ sys.path.append(str(DRIVER))
 from jsl_rbd import image, request, system  # noqa: E402
 
 CAP_SYS_RESOURCE = 1 << 24
-FORMAT_S = 5  # enough to destroy the data, but a fenced mkfs may keep trying until a detach
+STALL_S = 5  # enough for a client that is not fenced to do harm
 ROWS_MAX = 100_000
+threads = ThreadPoolExecutor()
 
 
 def append(file: Path, text: str) -> None:
@@ -38,13 +39,13 @@ def append(file: Path, text: str) -> None:
 
 class Case(unittest.TestCase):
     def setUp(self) -> None:
-        self.id = secrets.token_hex(8)
-        self.spec = f"jsl/jsl-{self.id}"
+        self.disk = secrets.token_hex(8)
+        self.spec = f"jsl/jsl-{self.disk}"
         for machine in first, second:
             self.addCleanup(self.ok, machine, "detach", 99)
 
     def variables(self, epoch: object, **more: object) -> dict[str, str]:
-        values = dict(ID=self.id, EPOCH=epoch, SIZE_GB=1, OPTION_POOL="jsl") | more
+        values = dict(ID=self.disk, EPOCH=epoch, SIZE_GB=1, OPTION_POOL="jsl") | more
         return {f"JSL_DISK_{name}": str(value) for name, value in values.items()}
 
     def result(self, driver: subprocess.Popen[str], status: int) -> str:
@@ -71,7 +72,17 @@ class Case(unittest.TestCase):
         gate, driver = first.hold(before), first.begin(verb, self.variables(epoch))
         with gate.open("w"):
             yield
+        self.await_fenced(first, threads.submit(driver.wait))
         self.result(driver, 1)
+
+    def await_fenced(self, machine: Machine, work: Future[Any]) -> BaseException | None:
+        """Fenced I/O may stall instead of failing, but only until the machine's next verb."""
+        if wait([work], STALL_S).not_done:
+            self.ok(machine, "check")
+        return work.exception(WAIT_S)
+
+    def assert_fenced(self, rows: Path) -> None:
+        self.assertIsInstance(self.await_fenced(first, threads.submit(append, rows, "x")), OSError)
 
     def attempt(self, epoch: int) -> Any:
         """Lets the test take the steps of a driver one by one."""
@@ -112,22 +123,16 @@ class Ownership(Case):
     def test_a_busy_owner_is_fenced_and_loses_no_synced_row(self) -> None:
         def write(rows: Path) -> None:
             for _ in range(ROWS_MAX):
-                if has_ended:
-                    return
                 append(rows, "a")
                 synced.append("a")
 
-        rows, synced, has_ended = self.new_rows(first, 1), ["a"], False
-        for epoch, machine in enumerate([second, first] * 3, 2):
-            with ThreadPoolExecutor() as threads:
-                has_ended, before = False, len(synced)
-                writer = threads.submit(write, rows)
-                try:
-                    wait_for("new rows", lambda: len(synced) > before)
-                    rows = self.ok(machine, "attach", epoch) / "rows"
-                    self.assertIsInstance(writer.exception(WAIT_S), OSError)
-                finally:
-                    has_ended = True
+        synced: list[str] = ["a"]
+        rows = self.new_rows(first, 1)
+        for epoch, (old, new) in enumerate([(first, second), (second, first)] * 3, 2):
+            before, writer = len(synced), threads.submit(write, rows)
+            wait_for("new rows", lambda: len(synced) > before)
+            rows = self.ok(new, "attach", epoch) / "rows"
+            self.assertIsInstance(self.await_fenced(old, writer), OSError)
             self.assertIn(len(rows.read_text()) - len(synced), (0, 1))
             synced[:] = rows.read_text()
         self.assert_stored("".join(synced))
@@ -138,7 +143,7 @@ class Ownership(Case):
         self.addCleanup(self.ok, first, "detach", 1, ID=other)
         spared, rows = self.ok(first, "attach", 1, ID=other), self.new_rows(first, 1)
         self.ok(second, "attach", 2)
-        self.assertRaises(OSError, append, rows, "stale")
+        self.assert_fenced(rows)
         append(spared / "rows", "a")
         self.assertGreater(int(min(ceph.blocklist().values())[:4]), time.gmtime().tm_year + 10)
         self.assert_stored("a")
@@ -166,7 +171,7 @@ class Ownership(Case):
         stale, late = self.new_rows(first, 1), self.attempt(2)
         clients = late.raise_epoch("ready")
         rows = self.ok(second, "attach", 3) / "rows"
-        self.assertRaises(OSError, append, stale, "stale")
+        self.assert_fenced(stale)
         late.fence(clients)
         self.assertRaisesRegex(system.Refusal, "newer owner", late.confirm, "ready", [])
         append(rows, "b")
@@ -184,14 +189,10 @@ class Ownership(Case):
         self.assertEqual(epochs, [0, 7])
 
     def test_a_late_creation_formats_no_data(self) -> None:
-        gate, late = first.hold("mkfs.ext4"), first.begin("create", self.variables(0))
-        with gate.open("w"):
+        with self.delayed("create", 0, before="mkfs.ext4"):
             self.refuses("no file system yet", second, "attach", 1)
             self.new_rows(second, 1)
-        with contextlib.suppress(subprocess.TimeoutExpired):
-            late.wait(FORMAT_S)
-        first.begin("detach", self.variables(1)).communicate()
-        self.result(late, 1)
+            self.ok(second, "detach", 1)
         self.assert_stored("a")
 
     def test_nothing_is_mounted_without_the_fence(self) -> None:
@@ -223,7 +224,7 @@ class Changes(Case):
             self.ok(second, "delete", 2)
         for verb in "create", "attach":
             self.refuses("has been deleted", first, verb, 3)
-        self.assertNotIn(self.id, ceph.run("rbd", "ls", "jsl"))
+        self.assertNotIn(self.disk, ceph.run("rbd", "ls", "jsl"))
 
 
 class BadInput(Case):
@@ -242,7 +243,7 @@ class BadInput(Case):
         self.refuses("the key of client.ann", keyless, "check")
         keyless.stop()
         self.refuses("cannot reach the service", keyless, "check")
-        self.assertNotIn(self.id, ceph.run("rados", "-p", "jsl", "ls"))
+        self.assertNotIn(self.disk, ceph.run("rados", "-p", "jsl", "ls"))
 
     def test_an_image_of_someone_else_stays(self) -> None:
         ceph.run("rbd", "create", "--size", "8M", self.spec)
@@ -255,7 +256,7 @@ class BadInput(Case):
             ceph.run("rbd", "rm", "--no-progress", self.spec)
             ceph.run("rbd", "import", "--no-progress", foreign, self.spec)
 
-        foreign = ceph.dir / "foreign"
+        foreign: Path = ceph.dir / "foreign"
         foreign.write_bytes(bytes(8 << 20))
         self.ok(first, "create")
         replace_image()
