@@ -15,7 +15,7 @@ world_sources() {
 # store_sources: the store and its simulated cluster. JSL_BUILD has the generated messages.
 store_sources() {
 	echo "$src"/lib/{cluster,election,gossip,journal,queue,wire}/*.c "$src"/lib/legacy/spec.c
-	echo "$src"/lib/app/{files,store,store/*}/*.c "$src"/tests/sim/store/sim_*.c
+	echo "$src"/lib/app/{files,ownership,store,store/*}/*.c "$src"/tests/sim/store/sim_*.c
 	echo "${JSL_BUILD:-.}"/proto/{*.pb-c.c,fields.gen.c}
 }
 

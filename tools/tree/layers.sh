@@ -31,11 +31,11 @@ lib/runner/volume/helper | base text                                   | libc ar
 lib/runner           | base text spec request io runner            | libc event
 lib/node             | base spec protocol legacy election gossip request journal cluster wire io | libc event openssl
 lib/app/files        | base                                        | pure protobuf
-lib/app/store        | base text spec files                        | pure protobuf
+lib/app/ownership    | base                                        | pure
+lib/app/store        | base text spec files ownership              | pure protobuf
 lib/app/store/backup | base store/model                            | libc openssl
 lib/app/functions    | base store/model                            | pure protobuf
 lib/app/volumes      | base                                        | pure
-lib/app/ownership    | base                                        | pure
 lib/app/disk         | base                                        | libc event openssl
 lib/app/logs         | base text store/model disk                  | libc event protobuf
 lib/app/transfer/core | base store/model                           | pure
@@ -43,7 +43,7 @@ lib/app/transfer     | base files disk transfer                    | libc event 
 lib/app/sheet        | base text                                   | libc openssl
 lib/app/http         | base text                                   | libc event openssl
 lib/app/daemon       | base text spec protocol files store functions/model http | libc event
-lib/app/peer         | base text spec protocol io files store functions volumes disk logs transfer http daemon | libc event protobuf openssl
+lib/app/peer         | base text spec protocol io files ownership store functions volumes disk logs transfer http daemon | libc event protobuf openssl
 lib/app/gateway/history | base                                     | pure
 lib/app/gateway      | base text spec store functions disk logs transfer sheet http daemon peer gateway | libc event jansson openssl unistring zlib
 lib/app/client       | base text spec store/backup sheet           | libc jansson curl openssl zlib zstd
@@ -57,7 +57,7 @@ cat >"$tmp/order" <<'ORDER'
 lib/app/store     | model client state objects leader api
 lib/runner        | box twin pager sandbox network host files jvm cds pool result job grading instance volume/helper volume
 lib/app/functions | model router pool pool/state pool/dispatch pool/release pool/eviction pool/start pool/control
-lib/app/peer      | files volumes host machines restore openssl
+lib/app/peer      | files volumes disks host machines restore openssl
 lib/app/gateway   | history parse render cluster cache stats core files jobs invoke functions volumes admin aws piston web
 lib/app/client    | base cli login api input project output grading init attack mcp commands
 ORDER

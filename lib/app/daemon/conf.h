@@ -58,6 +58,11 @@ struct jsl_conf_jdk {
 	bool preview;
 };
 
+struct jsl_conf_driver {
+	char *name;
+	char *program;
+};
+
 enum jsl_conf_trust { JSL_CONF_TRUST_AUTO, JSL_CONF_TRUST_YES, JSL_CONF_TRUST_NO };
 
 struct jsl_conf {
@@ -139,7 +144,11 @@ struct jsl_conf {
 		char *repository, *password_file, *environment_file, *credentials_dir;
 		char *restic;
 		uint64_t snapshot_interval_ms, repository_timeout_ms;
+		char *default_disk;
+		uint64_t takeover_ms, driver_timeout_ms;
 	} volumes;
+	struct jsl_conf_driver *drivers; /* of replicated disks */
+	size_t n_drivers;
 };
 
 /**

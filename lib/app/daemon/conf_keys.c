@@ -254,6 +254,9 @@ static const struct jsl_conf__key volumes_keys[] = {
 	U64("snapshot-interval-ms", volumes.snapshot_interval_ms, 1000, 30 * DAY_MS,
 	    3600000),
 	U64("repository-timeout-ms", volumes.repository_timeout_ms, 1000, DAY_MS, 120000),
+	STR("default-disk", volumes.default_disk, 32, NULL),
+	U64("takeover-ms", volumes.takeover_ms, 500, 3600000, 5000),
+	U64("driver-timeout-ms", volumes.driver_timeout_ms, 1000, DAY_MS, 120000),
 	{0},
 };
 static const struct jsl_conf__key cache_keys[] = {

@@ -151,7 +151,8 @@ static bool take_over(struct jsl_assigner *a, const struct jsl_assigner_view *vi
 	*next = (struct jsl_disk_record){
 		.owner = owner,
 		.epoch = jsl_max(next->epoch + 1, JSL_RULE(O1_TIME) ? view->unix_s : 0),
-		.lease_ms = view->lease_ms};
+		.lease_ms = view->lease_ms,
+		.is_deleting = next->is_deleting};
 	return true;
 }
 
@@ -164,7 +165,7 @@ bool jsl_assigner_next(struct jsl_assigner *a, uint64_t now_us,
 
 	if (a->epoch != next.epoch)
 		begin_epoch(a, now_us, &next);
-	if (!view->is_leader || view->pending != NULL ||
+	if (!view->is_leader || view->pending != NULL || a->status == JSL_DISK_DELETED ||
 	    (next.awaits_adoption && JSL_RULE(O1_ADOPT)))
 		return false;
 	is_free = now_us >= takeover_us(a) && view->n_candidates > 0;

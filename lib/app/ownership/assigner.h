@@ -30,6 +30,7 @@ struct jsl_assigner_view {
 	size_t n_candidates;
 };
 
+/** The caller may read all members. It removes the record of a DELETED disk. */
 struct jsl_assigner {
 	uint64_t epoch; /* that the next three members describe */
 	enum jsl_disk_status status;

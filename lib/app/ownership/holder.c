@@ -31,9 +31,15 @@ static bool is_owner(const struct jsl_holder *h)
 	return is_named(h) && h->record.epoch == h->epoch;
 }
 
-static bool must_hand_over(const struct jsl_holder *h)
+static bool must_decline(const struct jsl_holder *h)
 {
 	return h->is_leaving || h->record.successor != 0;
+}
+
+/* O6. The deletion has an epoch of its own, so it begins after the last instance. */
+static bool must_hand_over(const struct jsl_holder *h)
+{
+	return must_decline(h) || (h->record.is_deleting && JSL_RULE(O6_RELEASE));
 }
 
 static bool has_instances(const struct jsl_holder *h)
@@ -84,6 +90,8 @@ void jsl_holder_fail(struct jsl_holder *h)
 
 void jsl_holder_done(struct jsl_holder *h, bool has_succeeded)
 {
+	if (h->phase == JSL_HOLDER_DELETING && (has_succeeded || !JSL_RULE(O6_CONFIRMED)))
+		set_status(h, JSL_DISK_DELETED);
 	if (!has_succeeded && JSL_RULE(O3_FAILURE))
 		jsl_holder_fail(h);
 	if (h->phase == JSL_HOLDER_ATTACHING) {
@@ -91,7 +99,7 @@ void jsl_holder_done(struct jsl_holder *h, bool has_succeeded)
 		return;
 	}
 	assert(h->phase >= JSL_HOLDER_CLOSING);
-	if (h->phase == JSL_HOLDER_DETACHING && (has_succeeded || !JSL_RULE(O3_RETRY)))
+	if (h->phase >= JSL_HOLDER_DETACHING && (has_succeeded || !JSL_RULE(O3_RETRY)))
 		h->may_be_attached = false;
 	h->phase = JSL_HOLDER_IDLE;
 	/* Only the unmount stores the writes that no application has synced. */
@@ -109,6 +117,7 @@ static enum jsl_holder_action enter(struct jsl_holder *h, enum jsl_holder_phase 
 		[JSL_HOLDER_CLOSING] = JSL_HOLDER_CLOSE,
 		[JSL_HOLDER_KILLING] = JSL_HOLDER_KILL,
 		[JSL_HOLDER_DETACHING] = JSL_HOLDER_DETACH,
+		[JSL_HOLDER_DELETING] = JSL_HOLDER_DELETE,
 	};
 
 	h->phase = phase;
@@ -118,7 +127,7 @@ static enum jsl_holder_action enter(struct jsl_holder *h, enum jsl_holder_phase 
 static void begin_epoch(struct jsl_holder *h)
 {
 	h->epoch = h->record.epoch;
-	h->status = must_hand_over(h) ? JSL_DISK_RELEASED : JSL_DISK_ATTACHING;
+	h->status = must_decline(h) ? JSL_DISK_RELEASED : JSL_DISK_ATTACHING;
 	h->is_paused = false;
 	h->lease_end_us = h->report_us = h->detach_us = 0;
 }
@@ -135,7 +144,8 @@ static enum jsl_holder_action while_idle(struct jsl_holder *h, uint64_t now_us)
 		begin_epoch(h);
 	if (h->status == JSL_DISK_ATTACHING) {
 		h->may_be_attached = true;
-		return enter(h, JSL_HOLDER_ATTACHING);
+		return enter(h, h->record.is_deleting ? JSL_HOLDER_DELETING
+						      : JSL_HOLDER_ATTACHING);
 	}
 	if (!must_detach(h) || now_us < h->detach_us)
 		return JSL_HOLDER_NONE;

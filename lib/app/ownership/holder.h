@@ -10,7 +10,7 @@
 
 #include "app/ownership/record.h"
 
-/** ATTACH, CLOSE, KILL and DETACH end with jsl_holder_done(). */
+/** ATTACH and the actions from CLOSE on end with jsl_holder_done(). */
 enum jsl_holder_action {
 	JSL_HOLDER_NONE,
 	JSL_HOLDER_REPORT, /* send jsl_holder_report() to the leader, if there is one */
@@ -21,6 +21,7 @@ enum jsl_holder_action {
 	JSL_HOLDER_CLOSE,  /* stop the instances with their shutdown hooks */
 	JSL_HOLDER_KILL,   /* takes the place of a CLOSE that is under way */
 	JSL_HOLDER_DETACH, /* like ATTACH */
+	JSL_HOLDER_DELETE, /* likewise */
 };
 
 enum jsl_holder_phase {
@@ -31,6 +32,7 @@ enum jsl_holder_phase {
 	JSL_HOLDER_CLOSING,
 	JSL_HOLDER_KILLING,
 	JSL_HOLDER_DETACHING,
+	JSL_HOLDER_DELETING,
 };
 
 /** The caller may read all members. */

@@ -10,7 +10,7 @@
  *	                    --grant------------------------->
  *
  * Reports and grants may be lost, delayed or reordered. A worker never gets an older
- *record after a newer one. Times are microseconds of the node's own CLOCK_BOOTTIME.
+ * record after a newer one. Times are microseconds of the node's own CLOCK_BOOTTIME.
  */
 
 #include <jsl/queue.h>
@@ -23,14 +23,17 @@ struct jsl_disk_record {
 	uint64_t lease_ms;	     /* no running lease is longer; 0 for a new disk */
 	uint64_t successor;	     /* the owner must hand over to this worker; or 0 */
 	bool awaits_adoption; /* the record comes from a backup, and has no owner */
+	bool is_deleting; /* it has no volumes, and the owner of the next epoch deletes it
+			   */
 };
 
-/** The last two are final: the worker never responds for this epoch again. */
+/** The last three are final: the worker never responds for this epoch again. */
 enum jsl_disk_status {
 	JSL_DISK_ATTACHING,
 	JSL_DISK_SERVING,
 	JSL_DISK_RELEASED,
 	JSL_DISK_FAILED,
+	JSL_DISK_DELETED,
 };
 
 /** Unless its status is final, a report also requests a lease. */

@@ -2,7 +2,8 @@
 noinst_LTLIBRARIES += %D%/libjsl-store.la
 
 %C%_libjsl_store_la_CFLAGS = $(AM_CFLAGS) $(PROTOBUF_C_CFLAGS)
-%C%_libjsl_store_la_LIBADD = proto/libjsl-store-proto.la $(PROTOBUF_C_LIBS)
+%C%_libjsl_store_la_LIBADD = proto/libjsl-store-proto.la lib/app/ownership/libjsl-ownership.la \
+	$(PROTOBUF_C_LIBS)
 nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 %C%_libjsl_store_la_SOURCES = \
 	$(files_sources) \
@@ -72,6 +73,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/model/codec.c %D%/model/codec.h \
 	%D%/model/copies.c %D%/model/copies.h \
 	%D%/model/crontab.c %D%/model/crontab.h \
+	%D%/model/disks.c %D%/model/disks.h \
 	%D%/model/domains.c %D%/model/domains.h \
 	%D%/model/features.h \
 	%D%/model/fields.h \

@@ -188,6 +188,7 @@ static const struct refusal {
 	[STORE__CODE__VOLUME_CONFLICT] = {409, "volume_conflict"},
 	[STORE__CODE__VOLUME_UNAVAILABLE] = {503, "volume_unavailable"},
 	[STORE__CODE__MACHINE_CONFLICT] = {409, "machine_conflict"},
+	[STORE__CODE__DISK_CONFLICT] = {409, "disk_conflict"},
 };
 
 void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "app/store/client/catalog.h"
+#include "app/store/model/disks.h"
 #include "app/store/model/domains.h"
 #include "app/store/model/machines.h"
 #include "app/store/model/order.h"
@@ -46,8 +47,9 @@ struct jsl_catalog {
 	struct jsl_order by_domain; /* endpoints, by each of their hosts */
 	struct jsl_order by_owner;  /* the newest endpoint of each function */
 	struct jsl_order held; /* changed endpoints (owned) by number; NULL: it is gone */
-	Store__DiskVolumes *volumes; /* owned; may be NULL */
-	Store__Machines *machines;   /* likewise */
+	Store__Page *volumes;  /* the last one with volumes (owned), or NULL */
+	Store__Machines *machines; /* owned; may be NULL */
+	Store__Disks *disks;	   /* likewise */
 	struct jsl_list observers;
 	uint32_t leader_format; /* the newest that the last leader knew */
 	bool subscribed;
@@ -419,8 +421,9 @@ static void complete(struct jsl_catalog *c, uint64_t edition)
 		NOTIFY(c, on_complete);
 }
 
-static void take_page(struct jsl_catalog *c, Store__Page *page)
+static void take_page(struct jsl_catalog *c, Store__Message *from)
 {
+	Store__Page *page = from->page;
 	Store__Message m = STORE__MESSAGE__INIT;
 
 	if (page->begins) {
@@ -438,7 +441,7 @@ static void take_page(struct jsl_catalog *c, Store__Page *page)
 		hold(c, page->gone[i], NULL);
 	if (page->has_edition && page->volumes != NULL) {
 		jsl_store_release(c->volumes);
-		c->volumes = jsl_steal(&page->volumes);
+		c->volumes = jsl_steal(&from->page);
 	}
 	if (page->has_edition)
 		complete(c, page->edition);
@@ -458,17 +461,37 @@ static void take_machines(struct jsl_catalog *c, Store__Message *m)
 	NOTIFY(c, on_machines);
 }
 
+static void take_disks(struct jsl_catalog *c, Store__Message *m)
+{
+	if (m->disks == NULL && (m->welcome == NULL || c->disks == NULL))
+		return;
+	for (size_t i = 0; m->disks != NULL && i < m->disks->n_of; i++)
+		if (!jsl_disk_is_sound(m->disks->of[i]->disk))
+			return;
+	jsl_store_release(c->disks);
+	c->disks = jsl_steal(&m->disks);
+	NOTIFY(c, on_disks);
+}
+
+static void take_lease(struct jsl_catalog *c, const Store__DiskLease *lease)
+{
+	NOTIFY(c, on_disk_lease, lease);
+}
+
 void jsl_catalog_take(struct jsl_catalog *c, uint64_t now_us, Store__Message *m)
 {
 	take_machines(c, m);
+	take_disks(c, m);
 	if (m->welcome != NULL)
 		take_welcome(c, now_us, m->welcome);
 	else if (m->page != NULL && c->subscribed)
-		take_page(c, m->page);
+		take_page(c, m);
 	else if (m->program != NULL)
 		take_program(c, m->program);
 	else if (m->candidate != NULL)
 		take_candidate(c, m->candidate);
+	else if (m->disk_lease != NULL)
+		take_lease(c, m->disk_lease);
 	else if (m->has_probe && (!m->behind || !JSL_RULE(W1_BEHIND)))
 		c->complete_until_us = jsl_min(m->probe, now_us) + LEASE_US;
 	fetch_next(c);
@@ -504,7 +527,24 @@ uint64_t jsl_catalog_edition(const struct jsl_catalog *c)
 
 const Store__DiskVolumes *jsl_catalog_volumes(const struct jsl_catalog *c)
 {
-	return c->volumes;
+	return c->volumes != NULL ? c->volumes->volumes : NULL;
+}
+
+const Store__DiskVolumes *jsl_catalog_disk_volumes(const struct jsl_catalog *c,
+						   uint64_t disk, uint64_t epoch)
+{
+	for (size_t i = 0; c->volumes != NULL && i < c->volumes->n_of_disks; i++) {
+		const Store__DiskVolumes *list = c->volumes->of_disks[i];
+
+		if (list->disk == disk && list->epoch == epoch)
+			return list;
+	}
+	return NULL;
+}
+
+const Store__Disks *jsl_catalog_disks(const struct jsl_catalog *c)
+{
+	return c->disks;
 }
 
 const Store__Machines *jsl_catalog_machines(const struct jsl_catalog *c)
@@ -548,6 +588,7 @@ void jsl_catalog_free(struct jsl_catalog *c)
 	jsl_list_init(&c->observers);
 	forget_all(c);
 	jsl_store_release(c->machines);
+	jsl_store_release(c->disks);
 	jsl_order_deinit(&c->by_number);
 	jsl_order_deinit(&c->by_domain);
 	jsl_order_deinit(&c->by_owner);

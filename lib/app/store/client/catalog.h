@@ -58,13 +58,19 @@ bool jsl_catalog_is_complete(const struct jsl_catalog *c, uint64_t now_us);
 uint64_t jsl_catalog_edition(const struct jsl_catalog *c);
 
 /**
- * At a worker: the volumes of its disk, as of the same state as the endpoints. NULL until
- * a leader has sent them. on_complete() follows each change.
+ * At a worker: the volumes of its own directory, as of the same state as the endpoints.
+ * NULL until a leader has sent them. on_complete() follows each change.
  */
 const Store__DiskVolumes *jsl_catalog_volumes(const struct jsl_catalog *c);
+/** Likewise for a replicated @disk that it has reported with @epoch. */
+const Store__DiskVolumes *jsl_catalog_disk_volumes(const struct jsl_catalog *c,
+						   uint64_t disk, uint64_t epoch);
 
 /** The machines (M1) as the leader has last sent them, or NULL. */
 const Store__Machines *jsl_catalog_machines(const struct jsl_catalog *c);
+
+/** The replicated disks (S52) likewise. */
+const Store__Disks *jsl_catalog_disks(const struct jsl_catalog *c);
 
 /* ---- changes and code ---- */
 
@@ -87,6 +93,10 @@ struct jsl_catalog_observer {
 	void (*on_candidate)(void *arg, const Store__Candidate *candidate);
 	/* The machines may have changed. */
 	void (*on_machines)(void *arg);
+	/* The leader has sent the disks. */
+	void (*on_disks)(void *arg);
+	/* At a worker: the leader grants @lease (borrowed; O2). */
+	void (*on_disk_lease)(void *arg, const Store__DiskLease *lease);
 	void *arg;
 	struct jsl_list list; /* for the catalog */
 };

@@ -62,6 +62,11 @@ bool jsl_settings_take(Store__Settings *to, Store__Request *request)
 		request->volume = NULL;
 		named = true;
 	}
+	if (request->volume_disk != NULL) {
+		to->volume_disk = request->volume_disk;
+		request->volume_disk = NULL;
+		named = true;
+	}
 	named |= take_password(to, request);
 	if (request->has_statement) {
 		JSL_STORE_SET(to, statement, request->statement);
