@@ -125,6 +125,13 @@ best_candidate(const struct jsl_assigner_view *view)
 	return best != NULL ? best : view->candidates;
 }
 
+uint64_t jsl_assigner_standby(const struct jsl_assigner_view *view)
+{
+	uint64_t id = view->n_candidates > 0 ? best_candidate(view)->node.id : 0;
+
+	return id != view->record->owner.id ? id : 0;
+}
+
 /* Two broken workers with much memory must not keep the disk from a third one. */
 static const struct jsl_assigner_candidate *
 next_in_turn(const struct jsl_assigner_view *view)

@@ -56,6 +56,9 @@ bool jsl_assigner_next(struct jsl_assigner *a, uint64_t now_us,
 		       const struct jsl_assigner_view *view,
 		       struct jsl_disk_record *ret_record);
 
+/** The worker other than the owner that would take the disk over now, or 0. */
+uint64_t jsl_assigner_standby(const struct jsl_assigner_view *view);
+
 /** A time after @now_us, or UINT64_MAX. */
 uint64_t jsl_assigner_deadline(const struct jsl_assigner *a, uint64_t now_us);
 

@@ -17,6 +17,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/api/assignments.c %D%/api/assignments.h \
 	%D%/api/backup.c %D%/api/backup.h \
 	%D%/api/commands.c %D%/api/commands.h \
+	%D%/api/disks.c %D%/api/disks.h \
 	%D%/api/dispatch.c %D%/api/dispatch.h \
 	%D%/api/files.c %D%/api/files.h \
 	%D%/api/functions.c %D%/api/functions.h \
@@ -67,6 +68,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/leader/rpc.c %D%/leader/rpc.h \
 	%D%/leader/runs.c %D%/leader/runs.h \
 	%D%/leader/store_int.h \
+	%D%/leader/takeovers.c %D%/leader/takeovers.h \
 	%D%/leader/tasks.c %D%/leader/tasks.h \
 	%D%/leader/volumes.c %D%/leader/volumes.h \
 	%D%/model/application_conf.h \
@@ -99,6 +101,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/objects/attempts.c %D%/objects/attempts.h \
 	%D%/objects/changes.c %D%/objects/changes.h \
 	%D%/objects/collected.c %D%/objects/collected.h \
+	%D%/objects/disks.c %D%/objects/disks.h \
 	%D%/objects/holds.c %D%/objects/holds.h \
 	%D%/objects/jobs.c %D%/objects/jobs.h \
 	%D%/objects/kind.h \
@@ -114,6 +117,7 @@ nodist_%C%_libjsl_store_la_SOURCES = proto/fields.gen.c
 	%D%/objects/versions.c %D%/objects/versions.h \
 	%D%/objects/volumes.c %D%/objects/volumes.h \
 	%D%/state/assignment.c %D%/state/assignment.h \
+	%D%/state/disks.c %D%/state/disks.h \
 	%D%/state/domains.c %D%/state/domains.h \
 	%D%/state/endpoint.c %D%/state/endpoint.h \
 	%D%/state/files.c %D%/state/files.h \

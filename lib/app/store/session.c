@@ -8,6 +8,7 @@
 #include "app/store/api/replies.h"
 #include "app/store/api/ticks.h"
 #include "app/store/leader/capacity.h"
+#include "app/store/leader/disks.h"
 #include "app/store/leader/live_output.h"
 #include "app/store/leader/propagation.h"
 #include "app/store/leader/store_int.h"
@@ -32,6 +33,7 @@ static void send_welcome(struct jsl_store *s, const struct jsl_store_node *n)
 	const struct jsl_order *owners = &s->state.by_key_name;
 	jsl_autofree Store__ApiKey **keys =
 		jsl_store__alloc(s, owners->n, sizeof(void *));
+	jsl_autorelease Store__Disks *disks = jsl_store__disks_for(s, n);
 	struct jsl_store_file_health_draft draft;
 	Store__Welcome welcome = STORE__WELCOME__INIT;
 	Store__Message m = STORE__MESSAGE__INIT;
@@ -44,6 +46,7 @@ static void send_welcome(struct jsl_store *s, const struct jsl_store_node *n)
 	welcome.keys = keys;
 	JSL_STORE_SET(&welcome, format, JSL_STORE_FORMAT);
 	m.welcome = &welcome;
+	m.disks = disks;
 	m.file_health = jsl_store__file_health_told(s, &draft);
 	m.function_problems = n->worker ? NULL : s->session.problems.told;
 	JSL_STORE_SET(&m, slack_ms, s->session.nodes.slack_ms);
@@ -83,7 +86,8 @@ static void remove_node(struct jsl_store *s, uint64_t id)
 	jsl_store__drop_waiters(s, n);
 	jsl_store__files_link(s, id, false);
 	jsl_store__take_problems(s, n, NULL);
-	jsl_store__take_disk(s, n, NULL);
+	jsl_store__lose_disks(s, n);
+	jsl_store__take_checks(s, n, NULL);
 	jsl_store__take_machine(s, n, NULL);
 	jsl_order_remove(&s->session.nodes.by_id, id, n);
 	jsl_store_release(n->unfit);
@@ -108,12 +112,23 @@ static void take_unfit(struct jsl_store_node *n, Store__Unfit *unfit)
 	n->unfit->node = n->node.id;
 }
 
+static void take_lease(struct jsl_store *s, const struct jsl_store_node *n,
+		       const Store__DiskLease *lease)
+{
+	if (jsl_store__take_lease(s, n, lease))
+		jsl_store__lose_disk(s, jsl_store__disk_reporter(s, lease->disk, NULL));
+}
+
 static void take_report(struct jsl_store *s, struct jsl_store_node *n, Store__Message *m)
 {
 	if (m->function_problems != NULL)
 		jsl_store__take_problems(s, n, jsl_steal(&m->function_problems));
 	else if (m->disk_report != NULL && n->worker)
 		jsl_store__take_disk(s, n, jsl_steal(&m->disk_report));
+	else if (m->disk_checks != NULL && n->worker)
+		jsl_store__take_checks(s, n, jsl_steal(&m->disk_checks));
+	else if (m->disk_lease != NULL)
+		take_lease(s, n, m->disk_lease);
 	else if (m->unfit != NULL)
 		take_unfit(n, jsl_steal(&m->unfit));
 	else if (m->claim != NULL)
@@ -253,6 +268,7 @@ void jsl_store__session_applied(struct jsl_store *s, struct jsl_state_effect *e,
 		revoke_secret(s, e);
 	jsl_store__publish(s, e);
 	jsl_store__rollouts_applied(s, e);
+	jsl_store__takeovers_applied(s, e);
 	jsl_store__volumes_applied(s, e);
 	jsl_store__machines_applied(s, e);
 	jsl_store__ticks_applied(s, e);
@@ -295,6 +311,7 @@ void jsl_store__session_open(struct jsl_store *s, const struct jsl_service_event
 	jsl_list_init(&x->volumes.waiters);
 	jsl_list_init(&x->machines.waiters);
 	x->volumes.has_news = true;
+	jsl_store__takeovers_open(s);
 	jsl_store__files_open(s);
 	jsl_store__problems_open(s);
 	jsl_store__update_slack(s);
@@ -313,6 +330,7 @@ void jsl_store__session_close(struct jsl_store *s)
 	jsl_store__rollouts_close(s);
 	while (x->nodes.by_id.n > 0)
 		remove_node(s, jsl_order_key(&x->nodes.by_id, 0));
+	jsl_store__takeovers_close(s);
 	jsl_store__runs_deinit(s);
 	jsl_store__files_close(s);
 	jsl_store__ticks_close(s);
@@ -334,6 +352,8 @@ void jsl_store__session_advance(struct jsl_store *s)
 	if (!jsl_store__is_unlisting(&s->state))
 		jsl_store__wake(s, &s->session.files.for_unlist);
 	jsl_store__rollouts_advance(s);
+	if (jsl_store__takeovers_advance(s))
+		jsl_store__volumes_have_news(s);
 	jsl_store__volumes_tick(s);
 	jsl_store__machines_advance(s);
 	do {
@@ -361,6 +381,7 @@ uint64_t jsl_store__session_due(const struct jsl_store *s)
 	at = jsl_min(at, jsl_min(jsl_store__outbox_due(s), jsl_store__held_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__file_health_due(s), jsl_store__ticks_due(s)));
 	at = jsl_min(at, jsl_min(jsl_store__volumes_due(s), jsl_store__machines_due(s)));
+	at = jsl_min(at, s->session.takeovers.look_at);
 	return jsl_min(at, jsl_min(jsl_store__files_due(s), jsl_store__rollouts_due(s)));
 }
 

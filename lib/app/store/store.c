@@ -195,7 +195,10 @@ void jsl_store_free(struct jsl_store *s)
 	jsl_catalog_free(s->catalog);
 	jsl_keeper_free(s->keeper);
 	jsl_store_release(s->own_problems);
-	jsl_store_release(s->own_disk);
+	jsl_store_release(s->own_checks);
+	for (size_t i = 0; i < s->own_disks.n; i++)
+		jsl_store_release(jsl_order_at(&s->own_disks, i));
+	jsl_order_deinit(&s->own_disks);
 	jsl_store_release(s->own_machine);
 	jsl_store_release(s->own_load);
 	free(s);

@@ -83,7 +83,13 @@ void jsl_store_set_unfit(struct jsl_store *s, const char *why);
 void jsl_store_set_problems(struct jsl_store *s, Store__FunctionProblems *problems);
 /** At a worker: reports its volumes (taken) to each leader, if they have changed (V1). */
 void jsl_store_set_disk(struct jsl_store *s, Store__DiskReport *report);
-/** At a peer: likewise reports on its machine (M1), but copies the reports. */
+/** At a worker: it has closed the replicated @disk, and no longer reports it. */
+void jsl_store_forget_disk(struct jsl_store *s, uint64_t disk);
+/** At a worker: sends @lease (borrowed) to the leader, if there is one (O2). */
+void jsl_store_request_lease(struct jsl_store *s, Store__DiskLease *lease);
+/** At a worker: reports a copy of @checks to each leader, if they have changed (O4). */
+void jsl_store_set_checks(struct jsl_store *s, const Store__DiskChecks *checks);
+/** At a peer: likewise reports on its machine (M1). */
 void jsl_store_set_machine(struct jsl_store *s, const Store__MachineReport *report);
 void jsl_store_set_load(struct jsl_store *s, const Store__MachineLoad *load);
 /** At a peer: sends @claim (borrowed) to the leader, if there is one (M2). */

@@ -110,12 +110,14 @@ void jsl_store_set_problems(struct jsl_store *s, Store__FunctionProblems *proble
 		send_problems(s);
 }
 
-static void send_disk(struct jsl_store *s)
+static void send_disk(struct jsl_store *s, Store__DiskReport *report,
+		      Store__DiskChecks *checks)
 {
 	Store__Message m = STORE__MESSAGE__INIT;
 
-	m.disk_report = s->own_disk;
-	if (m.disk_report != NULL)
+	m.disk_report = report;
+	m.disk_checks = checks;
+	if (report != NULL || checks != NULL)
 		jsl_store__send_to_leader(s, &m);
 }
 
@@ -131,11 +133,36 @@ static bool supersede(void *before, const ProtobufCMessage *after)
 
 void jsl_store_set_disk(struct jsl_store *s, Store__DiskReport *report)
 {
-	bool has_changed = supersede(s->own_disk, (ProtobufCMessage *)report);
+	uint64_t key = report->has_epoch ? report->disk : 0;
+	Store__DiskReport *before = jsl_order_get(&s->own_disks, key);
 
-	s->own_disk = report;
-	if (has_changed)
-		send_disk(s);
+	jsl_order_remove(&s->own_disks, key, before);
+	if (supersede(before, &report->base))
+		send_disk(s, report, NULL);
+	if (jsl_order_add(&s->own_disks, key, report) < 0)
+		jsl_store_release(report);
+}
+
+void jsl_store_forget_disk(struct jsl_store *s, uint64_t disk)
+{
+	jsl_autorelease Store__DiskReport *report = jsl_order_get(&s->own_disks, disk);
+
+	jsl_order_remove(&s->own_disks, disk, report);
+}
+
+void jsl_store_request_lease(struct jsl_store *s, Store__DiskLease *lease)
+{
+	Store__Message m = STORE__MESSAGE__INIT;
+
+	m.disk_lease = lease;
+	jsl_store__send_to_leader(s, &m);
+}
+
+void jsl_store_set_checks(struct jsl_store *s, const Store__DiskChecks *checks)
+{
+	if (supersede(s->own_checks, &checks->base))
+		send_disk(s, NULL, (Store__DiskChecks *)checks);
+	s->own_checks = jsl_store_copy(&checks->base);
 }
 
 static void send_machine(struct jsl_store *s, Store__MachineReport *report,
@@ -188,7 +215,9 @@ void jsl_store__from_leader(struct jsl_store *s, const struct jsl_service_event 
 		send_problems(s);
 	/* The report precedes the subscription, so the first edition has the volumes. */
 	if (m->welcome != NULL) {
-		send_disk(s);
+		for (size_t i = 0; i < s->own_disks.n; i++)
+			send_disk(s, jsl_order_at(&s->own_disks, i), NULL);
+		send_disk(s, NULL, s->own_checks);
 		send_machine(s, s->own_machine, s->own_load);
 	}
 	jsl_store_take_file_health(&s->file_health, m);

@@ -5,6 +5,7 @@
 #include "app/store/api/aliases.h"
 #include "app/store/api/backup.h"
 #include "app/store/api/commands.h"
+#include "app/store/api/disks.h"
 #include "app/store/api/dispatch.h"
 #include "app/store/api/files.h"
 #include "app/store/api/functions.h"
@@ -61,6 +62,12 @@ static void (*const handlers[])(struct jsl_store *s, struct jsl_store_waiter *w)
 	[JSL_STORE_RPC(DRAIN_MACHINE)] = jsl_store__serve_machine_change,
 	[JSL_STORE_RPC(RESUME_MACHINE)] = jsl_store__serve_machine_change,
 	[JSL_STORE_RPC(REMOVE_MACHINE)] = jsl_store__serve_machine_change,
+	[JSL_STORE_RPC(DISKS)] = jsl_store__serve_disks,
+	[JSL_STORE_RPC(CREATE_DISK)] = jsl_store__serve_create_disk,
+	[JSL_STORE_RPC(ADOPT_DISK)] = jsl_store__serve_adopt_disk,
+	[JSL_STORE_RPC(MOVE_DISK)] = jsl_store__serve_move_disk,
+	[JSL_STORE_RPC(RESIZE_DISK)] = jsl_store__serve_resize_disk,
+	[JSL_STORE_RPC(DELETE_DISK)] = jsl_store__serve_delete_disk,
 	[JSL_STORE_RPC(ABOUT)] = jsl_store__serve_about,
 	[JSL_STORE_RPC(PUT_KEY)] = jsl_store__serve_put_key,
 	[JSL_STORE_RPC(PUT_KEY_WITH_ROOM)] = jsl_store__serve_put_key,

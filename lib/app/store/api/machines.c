@@ -19,7 +19,7 @@ struct view {
 	char problem[JSL_STORE_TEXT_MAX];
 };
 
-/* The names of its volumes go to *@names, which moves on. */
+/* The names of its volumes and disks go to *@names, which moves on. */
 static void describe(struct jsl_store *s, uint64_t id, struct view *v, char ***names)
 {
 	const struct jsl_store_node *n = jsl_order_get(&s->session.nodes.by_id, id);
@@ -41,10 +41,17 @@ static void describe(struct jsl_store *s, uint64_t id, struct view *v, char ***n
 	for (size_t i = 0; i < s->state.volumes.n; i++) {
 		const Store__Volume *volume = jsl_order_at(&s->state.volumes, i);
 
-		if (jsl_store__is_on_worker(volume, id))
+		if (jsl_store__is_on_worker(s, volume, id))
 			m->volumes[m->n_volumes++] = volume->name;
 	}
-	*names += m->n_volumes;
+	m->disks = *names + m->n_volumes;
+	for (size_t i = 0; i < s->state.disks.n; i++) {
+		const Store__Disk *disk = jsl_order_at(&s->state.disks, i);
+
+		if (disk->owner == id)
+			m->disks[m->n_disks++] = disk->name;
+	}
+	*names = m->disks + m->n_disks;
 	if (f.is_up && jsl_machine_is_leaving(&v->record) &&
 	    jsl_store__drain_problem(s, id, v->problem))
 		m->problem = v->problem;
@@ -54,8 +61,8 @@ static void describe(struct jsl_store *s, uint64_t id, struct view *v, char ***n
 static void reply_machines(struct jsl_store *s, struct jsl_store_waiter *w,
 			   Store__RpcReply *reply, uint64_t only)
 {
-	jsl_autofree char **names =
-		jsl_store__alloc(s, s->state.volumes.n, sizeof(*names));
+	jsl_autofree char **names = jsl_store__alloc(
+		s, s->state.volumes.n + s->state.disks.n, sizeof(*names));
 	jsl_autofree Store__MachineView **list = NULL;
 	jsl_autofree struct view *views = NULL;
 	char **next_name = names;

@@ -11,10 +11,17 @@
 
 /* ---- volumes ---- */
 
+char *jsl_store__disk_name(const struct jsl_store *s, uint64_t id)
+{
+	const Store__Disk *d = jsl_state_disk(&s->state, id);
+
+	return d != NULL ? d->name : NULL;
+}
+
 Store__VolumeView jsl_store__volume_view(const struct jsl_store *s, Store__Volume *v)
 {
 	const struct jsl_state_owner *owner = jsl_order_get(&s->state.owners, v->owner);
-	const struct jsl_store_node *lister = jsl_store__lister(s, v);
+	const Store__DiskReport *lister = jsl_store__lister(s, v);
 	Store__VolumeView view = STORE__VOLUME_VIEW__INIT;
 
 	view.volume = v;
@@ -26,9 +33,12 @@ Store__VolumeView jsl_store__volume_view(const struct jsl_store *s, Store__Volum
 			     ? jsl_store__target_usage(s, v)
 			     : jsl_store__volume_usage(s, v);
 	if (lister != NULL)
-		JSL_STORE_SET(&view, lister, lister->node.id);
-	if (lister != NULL && lister->disk->has_repository)
-		JSL_STORE_SET(&view, repository, lister->disk->repository);
+		JSL_STORE_SET(&view, lister, lister->worker);
+	if (lister != NULL && lister->has_repository)
+		JSL_STORE_SET(&view, repository, lister->repository);
+	view.disk = jsl_store__disk_name(s, v->disk);
+	if (v->move != NULL)
+		view.target_disk = jsl_store__disk_name(s, v->move->target->disk);
 	return view;
 }
 

@@ -35,4 +35,7 @@ Store__VolumeView jsl_store__volume_view(const struct jsl_store *s, Store__Volum
 Store__ApiKeyView jsl_store__key_view(struct jsl_store *s,
 				      const struct jsl_state_owner *owner);
 
+/** The name of the replicated disk @id (borrowed), or NULL. */
+char *jsl_store__disk_name(const struct jsl_store *s, uint64_t id);
+
 #endif

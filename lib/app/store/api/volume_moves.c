@@ -2,10 +2,12 @@
 /* The RPCs that begin a move; see volume_moves.h. */
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "app/store/api/commands.h"
 #include "app/store/api/views.h"
 #include "app/store/api/volume_moves.h"
+#include "app/store/api/volume_rules.h"
 #include "app/store/api/volumes.h"
 #include "app/store/leader/disks.h"
 #include "app/store/leader/moves.h"
@@ -18,18 +20,17 @@
 
 /* ---- the target ---- */
 
-/* Returns NULL after a refusal. */
-static const struct jsl_store_node *find_target(struct jsl_store *s,
-						struct jsl_store_waiter *w,
-						const Store__Volume *v, uint64_t worker)
+/* @disk is a report of @worker, or NULL. Returns false after a refusal. */
+static bool check_target(struct jsl_store *s, struct jsl_store_waiter *w,
+			 const Store__Volume *v, const Store__DiskReport *disk,
+			 uint64_t worker)
 {
-	const struct jsl_store_node *n = jsl_order_get(&s->session.nodes.by_id, worker);
-	const char *obstacle = jsl_store__target_obstacle(s, v, n, w->rpc->empty);
+	const char *obstacle = jsl_store__target_obstacle(s, v, disk, w->rpc->empty);
 
-	if (obstacle == NULL)
-		return n;
-	jsl_store__refuse(s, w, CONFLICT, "worker %" PRIu64 " %s", worker, obstacle);
-	return NULL;
+	if (obstacle != NULL)
+		jsl_store__refuse(s, w, CONFLICT, "worker %" PRIu64 " %s", worker,
+				  obstacle);
+	return obstacle == NULL;
 }
 
 /* The volumes of a lost machine spread over the workers that have space for them. */
@@ -45,30 +46,33 @@ static bool is_better(const struct jsl_store *s, const Store__Volume *v,
 }
 
 /*
- * The best usable worker among those that have the same repository as the lister, or
- * among all for an empty volume. If none is usable, one whose obstacle is worth naming;
- * or 0.
+ * The volume's replicated disk if that is usable. Otherwise the best usable worker among
+ * those that have the same repository as the lister, or among all for an empty volume. If
+ * none is usable, one whose obstacle is worth naming; or NULL.
  */
-static uint64_t choose_target(struct jsl_store *s, const Store__RpcRequest *rpc,
-			      const Store__Volume *v)
+static const Store__DiskReport *
+choose_target(struct jsl_store *s, const Store__RpcRequest *rpc, const Store__Volume *v)
 {
-	const struct jsl_store_node *lister = jsl_store__lister(s, v), *best = lister;
+	const Store__DiskReport *best = jsl_store__lister(s, v);
 	bool is_usable = best != NULL &&
 			 jsl_store__target_obstacle(s, v, best, rpc->empty) == NULL;
-	uint64_t shared = lister != NULL ? lister->disk->repository : 0;
+	uint64_t shared = best != NULL ? best->repository : 0;
 
-	for (size_t i = 0; (shared != 0 || rpc->empty) && i < s->session.nodes.by_id.n;
+	if (is_usable && best->has_epoch)
+		return best;
+	for (size_t i = 0; (shared != 0 || rpc->empty) && i < s->session.nodes.disks.n;
 	     i++) {
-		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
+		const Store__DiskReport *disk = jsl_order_at(&s->session.nodes.disks, i);
 
-		if (jsl_store__target_obstacle(s, v, n, rpc->empty) != NULL ||
-		    (!rpc->empty && n->disk->repository != shared) ||
-		    (is_usable && !is_better(s, v, n->disk, best->disk)))
+		if (disk->has_epoch ||
+		    jsl_store__target_obstacle(s, v, disk, rpc->empty) != NULL ||
+		    (!rpc->empty && disk->repository != shared) ||
+		    (is_usable && !is_better(s, v, disk, best)))
 			continue;
-		best = n;
+		best = disk;
 		is_usable = true;
 	}
-	return best != NULL ? best->node.id : 0;
+	return best;
 }
 
 /* ---- both RPCs ---- */
@@ -110,7 +114,7 @@ static const Store__Volume *find_movable(struct jsl_store *s, struct jsl_store_w
 }
 
 static void begin(struct jsl_store *s, struct jsl_store_waiter *w, const Store__Volume *v,
-		  const struct jsl_store_node *to, char *snapshot)
+		  const Store__DiskReport *to, char *snapshot)
 {
 	struct jsl_store_move_command draft;
 
@@ -120,39 +124,77 @@ static void begin(struct jsl_store *s, struct jsl_store_waiter *w, const Store__
 
 /* ---- a move ---- */
 
+/* Returns NULL after a refusal, or if @w waits for a takeover. */
+static const Store__DiskReport *
+find_destination(struct jsl_store *s, struct jsl_store_waiter *w, const Store__Volume *v)
+{
+	const Store__DiskReport *to = jsl_store__own_disk(s, w->rpc->worker);
+	const char *name = w->rpc->volume_disk;
+	const Store__Disk *d;
+
+	if (name == NULL)
+		return to != NULL || check_target(s, w, v, to, w->rpc->worker) ? to
+									       : NULL;
+	if (strcmp(name, JSL_DISK_LOCAL) == 0) {
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "to take a volume off its disk, name a worker instead");
+		return NULL;
+	}
+	d = jsl_store__check_disk(s, w, v, name);
+	to = d != NULL ? jsl_store__disk_worker(s, d->id) : NULL;
+	if (d != NULL && to == NULL && jsl_store__awaits_takeover(s, w, d))
+		jsl_store__await_news(s, w, &s->session.volumes.waiters);
+	return to;
+}
+
 void jsl_store__serve_move_volume(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const Store__Volume *v = find_movable(s, w);
-	uint64_t to = w->rpc->worker;
+	const Store__DiskReport *to = v != NULL ? find_destination(s, w, v) : NULL;
 	char why[JSL_STORE_TEXT_MAX];
 	Store__Code code;
 
-	if (v == NULL)
+	if (to == NULL)
 		return;
-	if (v->worker == to && w->rpc->repeated)
+	if (v->disk == to->disk && w->rpc->repeated)
 		reply_with(s, w, *v);
-	else if (v->worker == to)
+	else if (v->disk == to->disk && to->has_epoch)
+		jsl_store__refuse(s, w, CONFLICT,
+				  "the volume %s is already on the disk %s", v->name,
+				  w->rpc->volume_disk);
+	else if (v->disk == to->disk && v->worker == to->worker)
 		jsl_store__refuse(s, w, CONFLICT,
 				  "the volume %s is already on worker %" PRIu64, v->name,
 				  v->worker);
 	else if ((code = jsl_store__check_move(s, v, to, 0, why)) != STORE__CODE__OK)
 		jsl_store__refuse(s, w, code, "%s", why);
 	else
-		begin(s, w, v, jsl_order_get(&s->session.nodes.by_id, to), NULL);
+		begin(s, w, v, to, NULL);
 }
 
 /* ---- a recovery ---- */
+
+/* S52: a surviving disk wins over its snapshots. */
+static bool is_being_taken_over(const struct jsl_store *s, const Store__Volume *v)
+{
+	const Store__Disk *d = jsl_state_disk(&s->state, v->disk);
+	struct jsl_store_disk_view draft;
+
+	return d != NULL && jsl_store__disk_worker(s, d->id) == NULL &&
+	       jsl_store__disk_view(s, d, &draft)->problem == NULL &&
+	       JSL_RULE(S52_SURVIVES);
+}
 
 void jsl_store__serve_recover_volume(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const Store__Volume *v = find_movable(s, w);
 	const Store__RpcRequest *rpc = w->rpc;
-	const struct jsl_store_node *n;
-	uint64_t target;
+	const Store__DiskReport *to;
 
 	if (v == NULL)
 		return;
-	target = rpc->worker != 0 ? rpc->worker : choose_target(s, rpc, v);
+	to = rpc->worker != 0 ? jsl_store__own_disk(s, rpc->worker)
+			      : choose_target(s, rpc, v);
 	if (!rpc->empty && (rpc->snapshot == NULL || !jsl_is_snapshot_id(rpc->snapshot)))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "snapshot must be the id of a snapshot");
@@ -162,12 +204,18 @@ void jsl_store__serve_recover_volume(struct jsl_store *s, struct jsl_store_waite
 				  " has it; restore a snapshot without --accept-loss, or "
 				  "import an archive",
 				  v->name, v->worker);
-	else if (target == 0)
+	else if (is_being_taken_over(s, v))
+		jsl_store__refuse(
+			s, w, CONFLICT,
+			"the volume %s is not lost, because another worker is taking "
+			"its disk over; see jsl-client disks",
+			v->name);
+	else if (to == NULL && rpc->worker == 0)
 		jsl_store__refuse(
 			s, w, UNAVAILABLE, "no worker can %s and takes volumes",
 			rpc->empty ? "take the volume; start one that runs version 0.6"
 				   : "restore a snapshot; start one that has restic");
-	else if ((n = find_target(s, w, v, target)) != NULL)
-		begin(s, w, v, n,
+	else if (check_target(s, w, v, to, to != NULL ? to->worker : rpc->worker))
+		begin(s, w, v, to,
 		      rpc->empty ? (char *)JSL_SNAPSHOT_EMPTY : rpc->snapshot);
 }

@@ -50,6 +50,30 @@ static void refuse_quota(struct jsl_store *s, struct jsl_store_waiter *w,
 				owner->key->volumes_mb, next->size_mb);
 }
 
+const Store__Disk *jsl_store__check_disk(struct jsl_store *s, struct jsl_store_waiter *w,
+					 const Store__Volume *v, const char *name)
+{
+	const struct jsl_state_owner *owner = jsl_order_get(&s->state.owners, v->owner);
+	const Store__Disk *d = jsl_state_disk_named(&s->state, name);
+
+	if (d == NULL)
+		jsl_store__refuse(
+			s, w, CONFLICT,
+			"there is no disk %.64s; an administrator can create it, or "
+			"name another one with volume_disk (--volume-disk)",
+			name);
+	else if (!jsl_state_may_use_disk(&s->state, v->owner, d->id))
+		jsl_store__refuse(
+			s, w, STORE__CODE__FORBIDDEN,
+			"the API key %s may not use the disk %s; an administrator "
+			"can allow it with `jsl-client key %s --allow-disk %s`",
+			owner->key->name, name, owner->key->name, name);
+	else if (d->state != JSL_DISK_STATE(READY))
+		jsl_store__refuse(s, w, CONFLICT, "the disk %s %s", name,
+				  jsl_disk_obstacle(d));
+	return w->replied ? NULL : d;
+}
+
 bool jsl_store__check_volume(struct jsl_store *s, struct jsl_store_waiter *w,
 			     const Store__Volume *next, const Store__Settings *settings,
 			     const Store__Request *code)
@@ -59,6 +83,9 @@ bool jsl_store__check_volume(struct jsl_store *s, struct jsl_store_waiter *w,
 
 	if (obstacle == JSL_VOLUME_OVER_QUOTA)
 		refuse_quota(s, w, next);
+	else if (obstacle == JSL_VOLUME_NOT_GRANTED)
+		(void)jsl_store__check_disk(s, w, next,
+					    jsl_state_disk(&s->state, next->disk)->name);
 	else if (obstacle != JSL_VOLUME_NO_OBSTACLE)
 		jsl_store__refuse(s, w, CONFLICT, "%s", conflicts[obstacle]);
 	return !w->replied;
@@ -143,6 +170,11 @@ static bool check_resets(struct jsl_store *s, struct jsl_store_waiter *w)
 			jsl_store__refuse(s, w, CONFLICT,
 					  "the size of a volume cannot be reset; set "
 					  "volume_mb (--volume-mb) to the new size");
+		else if (strcmp(w->rpc->resets[i], "volume_disk") == 0)
+			jsl_store__refuse(
+				s, w, CONFLICT,
+				"the disk of a volume cannot be reset; move the "
+				"volume to a worker instead");
 	return !w->replied;
 }
 
@@ -155,6 +187,28 @@ static bool check_path(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (why != NULL && (now == NULL || strcmp(now->path, path) != 0))
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "volume (--volume) cannot be '%.100s': %s", path, why);
+	return !w->replied;
+}
+
+/* @now is NULL for a new volume, and @name is NULL if the request names no disk. */
+static bool check_place(struct jsl_store *s, struct jsl_store_waiter *w,
+			const Store__Volume *now, const Store__Volume *next,
+			const char *name)
+{
+	const Store__Disk *d = jsl_state_disk(&s->state, next->disk);
+	bool is_local = name != NULL && strcmp(name, JSL_DISK_LOCAL) == 0;
+
+	if (name == NULL || (is_local && d == NULL))
+		return true;
+	if (now == NULL && !is_local)
+		return jsl_store__check_disk(s, w, next, name) != NULL;
+	if (d == NULL || strcmp(d->name, name) != 0)
+		jsl_store__refuse(
+			s, w, CONFLICT,
+			"volume_disk (--volume-disk) is %s, but the volume is on "
+			"%s; to move it, run `jsl-client volume %s move %s%s`",
+			name, d != NULL ? d->name : "a worker's own disk", next->name,
+			is_local ? "WORKER" : "--volume-disk ", is_local ? "" : name);
 	return !w->replied;
 }
 
@@ -172,7 +226,9 @@ static bool check_deployment(struct jsl_store *s, struct jsl_store_waiter *w,
 					       .request = (Store__Request *)code};
 	struct jsl_settings merged;
 
-	if (!check_owner(s, w, p) || !check_path(s, w, now, c->volume->path))
+	if (!check_owner(s, w, p) || !check_path(s, w, now, c->volume->path) ||
+	    !check_place(s, w, now, c->volume,
+			 c->settings != NULL ? c->settings->volume_disk : NULL))
 		return false;
 	if (!jsl_endpoint_has_instances(&next)) {
 		jsl_store__refuse(s, w, CONFLICT, "%s", conflicts[JSL_VOLUME_IS_PROGRAM]);
@@ -196,6 +252,9 @@ bool jsl_store__derive_volume(struct jsl_store *s, struct jsl_store_waiter *w,
 	if (c->settings != NULL && c->settings->volume != NULL) {
 		jsl_volume_path_clean(c->settings->volume, p->volume_path);
 		c->settings->volume = p->volume_path;
+		if (c->settings->volume_disk == NULL &&
+		    jsl_state_volume_of(&s->state, c->name) == NULL)
+			c->settings->volume_disk = (char *)s->opts.default_disk;
 	}
 	if (jsl_volumes_predict(&s->state, c, pending, &p->volume)) {
 		c->volume = &p->volume;
@@ -205,6 +264,10 @@ bool jsl_store__derive_volume(struct jsl_store *s, struct jsl_store_waiter *w,
 		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
 				  "volume_mb: the function has no volume; add volume "
 				  "(--volume), or remove volume_mb (--volume-mb)");
+	else if (c->settings != NULL && c->settings->volume_disk != NULL)
+		jsl_store__refuse(s, w, STORE__CODE__BAD_REQUEST,
+				  "volume_disk: the function has no volume; add volume "
+				  "(--volume), or remove volume_disk (--volume-disk)");
 	return !w->replied;
 }
 

@@ -19,6 +19,11 @@ bool jsl_store__check_volume(struct jsl_store *s, struct jsl_store_waiter *w,
 			     const Store__Volume *next, const Store__Settings *settings,
 			     const Store__Request *code);
 
+/** Checks that the owner of @v may use the replicated disk @name, and returns its record.
+ */
+const Store__Disk *jsl_store__check_disk(struct jsl_store *s, struct jsl_store_waiter *w,
+					 const Store__Volume *v, const char *name);
+
 /** Checks that the volume @now can get the size of @next, apart from the quota. */
 bool jsl_store__check_volume_size(struct jsl_store *s, struct jsl_store_waiter *w,
 				  const Store__Volume *now, const Store__Volume *next);

@@ -39,7 +39,7 @@ static struct entry entry_of_record(const Store__Volume *v)
 }
 
 /* @twin is the record with the same id, or NULL. */
-static struct entry entry_of_usage(const struct jsl_store_node *n, Store__VolumeUsage *u,
+static struct entry entry_of_usage(const Store__DiskReport *disk, Store__VolumeUsage *u,
 				   const Store__Volume *twin)
 {
 	struct entry e = {STORE__VOLUME__INIT, u, UNCLAIMED,
@@ -50,8 +50,8 @@ static struct entry entry_of_usage(const struct jsl_store_node *n, Store__Volume
 	e.volume.owner = u->owner;
 	e.volume.path = u->path;
 	e.volume.size_mb = u->size_mb;
-	e.volume.disk = n->disk->disk;
-	e.volume.worker = n->node.id;
+	e.volume.disk = disk->disk;
+	e.volume.worker = disk->worker;
 	e.volume.generation = u->generation;
 	e.volume.state = JSL_VOLUME_STATE(READY);
 	JSL_STORE_SET(&e.volume, was_deployed, true);
@@ -63,21 +63,20 @@ static size_t list_unclaimed(const struct jsl_store *s, struct entry *to)
 {
 	size_t count = 0;
 
-	for (size_t i = 0; i < s->session.nodes.by_id.n; i++) {
-		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
+	for (size_t i = 0; i < s->session.nodes.disks.n; i++) {
+		const Store__DiskReport *disk = jsl_order_at(&s->session.nodes.disks, i);
 
-		if (n->disk == NULL || jsl_store__disk_worker(s, n->disk->disk) != n)
+		if (jsl_store__disk_worker(s, disk->disk) != disk)
 			continue;
-		for (size_t k = 0; k < n->disk->n_of; k++) {
-			Store__VolumeUsage *u = n->disk->of[k];
+		for (size_t k = 0; k < disk->n_of; k++) {
+			Store__VolumeUsage *u = disk->of[k];
 			const Store__Volume *v = jsl_state_volume(&s->state, u->id);
 
-			if (v != NULL &&
-			    jsl_copy_role_of(v, n->disk->disk, u->generation) !=
-				    JSL_COPY_UNKNOWN)
+			if (v != NULL && jsl_copy_role_of(v, disk->disk, u->generation) !=
+						 JSL_COPY_UNKNOWN)
 				continue;
 			if (to != NULL)
-				to[count] = entry_of_usage(n, u, v);
+				to[count] = entry_of_usage(disk, u, v);
 			count++;
 		}
 	}
@@ -189,6 +188,7 @@ static Store__VolumeView view_of(const struct jsl_store *s, struct entry *e)
 	view.is_unclaimed = true;
 	view.has_is_old_copy = view.is_old_copy = e->is_old_copy;
 	view.usage = e->usage;
+	view.disk = jsl_store__disk_name(s, e->volume.disk);
 	if (e->is_old_copy)
 		JSL_STORE_SET(&view, current_worker,
 			      jsl_state_volume(&s->state, e->volume.id)->worker);
@@ -437,6 +437,14 @@ static void adopt(struct jsl_store *s, struct jsl_store_waiter *w, Store__Volume
 		claim(s, w, v);
 }
 
+static bool may_adopt_copy(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const Store__Volume *current, const Store__Volume *copy)
+{
+	const char *disk = jsl_store__disk_name(s, copy->disk);
+
+	return disk == NULL || jsl_store__check_disk(s, w, current, disk) != NULL;
+}
+
 /* A name is not enough, because a repeated RPC would find the other directory. */
 static void adopt_old_copy(struct jsl_store *s, struct jsl_store_waiter *w,
 			   Store__Volume *copy)
@@ -452,7 +460,7 @@ static void adopt_old_copy(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "an old copy gets the owner of the volume %s; remove "
 				  "owner (--owner)",
 				  current->name);
-	else if (check_idle(s, w, current))
+	else if (check_idle(s, w, current) && may_adopt_copy(s, w, current, copy))
 		append(s, w, JSL_STORE_COMMAND(ADOPT_COPY), copy);
 }
 

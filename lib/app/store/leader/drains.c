@@ -18,9 +18,11 @@ struct share {
 	uint64_t promised_bytes;
 };
 
-bool jsl_store__is_on_worker(const Store__Volume *v, uint64_t worker)
+bool jsl_store__is_on_worker(const struct jsl_store *s, const Store__Volume *v,
+			     uint64_t worker)
 {
-	return v->worker == worker && !jsl_volume_is_deleting(v);
+	return v->worker == worker && !jsl_volume_is_deleting(v) &&
+	       jsl_state_disk(&s->state, v->disk) == NULL;
 }
 
 static bool is_leaving(const struct jsl_store *s, uint64_t worker)
@@ -61,7 +63,7 @@ static const struct jsl_store_node *place(struct jsl_store *s, const Store__Volu
 		if (n->disk == NULL || n->node.id == v->worker ||
 		    is_leaving(s, n->node.id))
 			continue;
-		if (jsl_store__check_move(s, v, n->node.id, shares[i].promised_bytes,
+		if (jsl_store__check_move(s, v, n->disk, shares[i].promised_bytes,
 					  obstacle) == STORE__CODE__OK &&
 		    (best == nodes->n || shares[i].volumes < shares[best].volumes))
 			best = i;
@@ -86,7 +88,7 @@ static bool has_disk_space(struct jsl_store *s, uint64_t worker,
 	for (size_t i = 0; shares != NULL && i < s->state.volumes.n; i++) {
 		const Store__Volume *v = jsl_order_at(&s->state.volumes, i);
 
-		if (jsl_store__is_on_worker(v, worker) && jsl_volume_is_attached(v) &&
+		if (jsl_store__is_on_worker(s, v, worker) && jsl_volume_is_attached(v) &&
 		    v->move == NULL && place(s, v, shares, why) == NULL)
 			return false;
 	}
@@ -110,8 +112,7 @@ static bool has_memory(const struct jsl_store *s, uint64_t worker,
 			   (n->machine == NULL || n->machine->is_worker)) {
 			has_other = true;
 			is_known &= load != NULL;
-			if (load != NULL && load->memory_mb > load->needed_mb)
-				spare_mb += load->memory_mb - load->needed_mb;
+			spare_mb += jsl_store__spare_mb(n);
 		}
 	}
 	if (!has_other)
@@ -127,17 +128,37 @@ static bool has_memory(const struct jsl_store *s, uint64_t worker,
 	return has_other && (!is_known || needed_mb <= spare_mb);
 }
 
+static bool has_standbys(const struct jsl_store *s, uint64_t worker,
+			 char why[JSL_STORE_TEXT_MAX])
+{
+	struct jsl_store_disk_view draft;
+
+	for (size_t i = 0; i < s->state.disks.n; i++) {
+		const Store__Disk *d = jsl_order_at(&s->state.disks, i);
+
+		if (d->owner != worker || jsl_store__disk_view(s, d, &draft)->has_standby)
+			continue;
+		snprintf(why, JSL_STORE_TEXT_MAX,
+			 "no other worker can take its disk %s; see jsl-client disks",
+			 d->name);
+		return false;
+	}
+	return true;
+}
+
 bool jsl_store__can_drain(struct jsl_store *s, uint64_t worker,
 			  char why[JSL_STORE_TEXT_MAX])
 {
 	return has_memory(s, worker, why) &&
 	       (jsl_order_get(&s->session.nodes.by_id, worker) == NULL ||
-		has_disk_space(s, worker, why));
+		(has_standbys(s, worker, why) && has_disk_space(s, worker, why)));
 }
 
 bool jsl_store__drain_problem(struct jsl_store *s, uint64_t worker,
 			      char why[JSL_STORE_TEXT_MAX])
 {
+	if (!has_standbys(s, worker, why))
+		return true;
 	if (s->session.drains.again_at == 0)
 		return false;
 	if (!has_disk_space(s, worker, why))
@@ -145,7 +166,7 @@ bool jsl_store__drain_problem(struct jsl_store *s, uint64_t worker,
 	for (size_t i = 0; i < s->state.volumes.n; i++) {
 		const Store__Volume *v = jsl_order_at(&s->state.volumes, i);
 
-		if (!jsl_store__is_on_worker(v, worker) || v->move_problem == NULL)
+		if (!jsl_store__is_on_worker(s, v, worker) || v->move_problem == NULL)
 			continue;
 		snprintf(why, JSL_STORE_TEXT_MAX,
 			 "the volume %.64s has not moved, because of %.280s", v->name,
@@ -168,7 +189,7 @@ static void try_move(struct jsl_store *s, const Store__Volume *v)
 	to = shares != NULL ? place(s, v, shares, why) : NULL;
 	if (to == NULL)
 		return;
-	jsl_store__draft_move(s, v, to, NULL, &draft);
+	jsl_store__draft_move(s, v, to->disk, NULL, &draft);
 	JSL_STORE_SET(&draft.command, owner, JSL_STATE_ADMIN);
 	jsl_store__append(s, &draft.command, NULL);
 	s->session.volumes.ticket = draft.command.ticket;
@@ -188,6 +209,7 @@ bool jsl_store__drains_advance(struct jsl_store *s)
 		const Store__Volume *v = jsl_order_at(&s->state.volumes, i);
 
 		if (!jsl_volume_is_attached(v) || !is_leaving(s, v->worker) ||
+		    !jsl_store__is_on_worker(s, v, v->worker) ||
 		    jsl_store__disk_worker(s, v->disk) == NULL)
 			continue;
 		has_volumes = true;

@@ -14,8 +14,10 @@ struct jsl_store_drains {
 	uint64_t again_at; /* the end of the pause; 0: there is none */
 };
 
-/** True if @v must leave @worker before that machine is empty. */
-bool jsl_store__is_on_worker(const Store__Volume *v, uint64_t worker);
+/** True if @v must leave @worker before that machine is empty, and has no disk to leave
+ * with. */
+bool jsl_store__is_on_worker(const struct jsl_store *s, const Store__Volume *v,
+			     uint64_t worker);
 
 /** True if the other workers can take all work of @worker. Otherwise @why says why not.
  */

@@ -76,6 +76,8 @@ struct jsl_store_opts {
 	uint64_t clock;
 	struct jsl_files_bounds files; /* all_files and hour_ms: 0 is the default */
 	bool accepted_loss;	       /* at this start (L30) */
+	uint64_t takeover_ms;	       /* the lease of a replicated disk (O2) */
+	const char *default_disk;      /* for new volumes (borrowed), or NULL */
 };
 
 struct jsl_store_time {

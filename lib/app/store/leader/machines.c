@@ -63,7 +63,7 @@ uint64_t jsl_store__next_machine(const struct jsl_store *s, uint64_t id)
 	for (size_t i = 0; i < s->state.volumes.n; i++) {
 		const Store__Volume *v = jsl_order_at(&s->state.volumes, i);
 
-		if (v->worker < UINT64_MAX && jsl_store__is_on_worker(v, v->worker))
+		if (v->worker < UINT64_MAX && jsl_store__is_on_worker(s, v, v->worker))
 			offer(&next, id, v->worker);
 	}
 	return next;
@@ -94,8 +94,12 @@ struct jsl_machine_facts jsl_store__machine_facts(const struct jsl_store *s, uin
 	f.has_work = n != NULL &&
 		     (n->load != NULL ? n->load->awake > 0 : !n->subscriber.active);
 	for (size_t i = 0; !f.has_work && i < s->state.volumes.n; i++)
-		f.has_work =
-			jsl_store__is_on_worker(jsl_order_at(&s->state.volumes, i), id);
+		f.has_work = jsl_store__is_on_worker(
+			s, jsl_order_at(&s->state.volumes, i), id);
+	for (size_t i = 0; n != NULL && i < s->state.disks.n; i++)
+		f.has_work |=
+			((const Store__Disk *)jsl_order_at(&s->state.disks, i))->owner ==
+			id;
 	return f;
 }
 
@@ -417,7 +421,8 @@ void jsl_store__machines_applied(struct jsl_store *s, const struct jsl_state_eff
 {
 	if (e->has_machines)
 		publish(s); /* before any reply */
-	if (e->has_machines || (e->has_disk && s->state.machines != NULL))
+	if (e->has_machines ||
+	    ((e->has_disk || e->replicated_disk != 0) && s->state.machines != NULL))
 		note_news(s);
 }
 

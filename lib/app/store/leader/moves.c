@@ -41,25 +41,33 @@ static bool can_run_function(struct jsl_store *s, const Store__Volume *v, uint64
 	return is_host;
 }
 
-const char *jsl_store__target_obstacle(struct jsl_store *s, const Store__Volume *v,
-				       const struct jsl_store_node *n, bool is_empty)
+static bool runs_0_6(const struct jsl_store *s, const Store__DiskReport *disk)
 {
-	if (n == NULL || n->disk == NULL || jsl_store__disk_worker(s, n->disk->disk) != n)
+	const struct jsl_store_node *n =
+		jsl_order_get(&s->session.nodes.by_id, disk->worker);
+
+	return n->format >= JSL_STORE_FORMAT_0_6;
+}
+
+const char *jsl_store__target_obstacle(struct jsl_store *s, const Store__Volume *v,
+				       const Store__DiskReport *to, bool is_empty)
+{
+	if (to == NULL || jsl_store__disk_worker(s, to->disk) != to)
 		return "is down, takes no volumes, or does not exist";
-	if (jsl_machine_is_leaving(jsl_machine_find(s->state.machines, n->node.id)))
+	if (jsl_machine_is_leaving(jsl_machine_find(s->state.machines, to->worker)))
 		return "has been drained or removed; see jsl-client machines";
-	if (is_empty && n->format < JSL_STORE_FORMAT_0_6)
+	if (is_empty && !runs_0_6(s, to))
 		return "needs version 0.6 to start a volume empty; upgrade it";
-	if (!is_empty && !n->disk->has_repository)
+	if (!is_empty && !to->has_repository)
 		return "takes no snapshots; install restic there, and check the section "
 		       "volumes of its jsl.conf";
-	if (jsl_store__directory(n, v->id) != NULL)
+	if (jsl_store__directory(to, v->id) != NULL)
 		return "still has an old copy of the volume; if jsl-client volumes lists "
 		       "that as unclaimed, an administrator must export and delete it "
 		       "first";
-	if (!jsl_state_disk_has_room(&s->state, n->disk->disk))
+	if (!jsl_state_disk_has_room(&s->state, to->disk))
 		return "has too many volumes";
-	return can_run_function(s, v, n->node.id) ? NULL : "cannot run the function";
+	return can_run_function(s, v, to->worker) ? NULL : "cannot run the function";
 }
 
 __attribute__((format(printf, 3, 4))) static Store__Code
@@ -73,11 +81,11 @@ refuse(char why[JSL_STORE_TEXT_MAX], Store__Code code, const char *fmt, ...)
 	return code;
 }
 
-static bool can_stream(const struct jsl_store *s, const struct jsl_store_node *from,
-		       const struct jsl_store_node *to)
+static bool can_stream(const struct jsl_store *s, const Store__DiskReport *from,
+		       const Store__DiskReport *to)
 {
-	return from != NULL && to != NULL && s->state.format >= JSL_STORE_FORMAT_0_6 &&
-	       from->format >= JSL_STORE_FORMAT_0_6 && to->format >= JSL_STORE_FORMAT_0_6;
+	return from != NULL && s->state.format >= JSL_STORE_FORMAT_0_6 &&
+	       runs_0_6(s, from) && runs_0_6(s, to);
 }
 
 /* V12: a volume does not leave a configured repository, which would end its backups. */
@@ -94,51 +102,53 @@ static const char *repository_obstacle(const Store__DiskReport *from,
 
 /* The target needs the space twice, because its first snapshot makes a mirror. */
 Store__Code jsl_store__check_move(struct jsl_store *s, const Store__Volume *v,
-				  uint64_t to, uint64_t promised_bytes,
+				  const Store__DiskReport *to, uint64_t promised_bytes,
 				  char why[JSL_STORE_TEXT_MAX])
 {
-	const struct jsl_store_node *n = jsl_order_get(&s->session.nodes.by_id, to);
-	const struct jsl_store_node *from = jsl_store__disk_worker(s, v->disk);
+	const Store__DiskReport *from = jsl_store__disk_worker(s, v->disk);
 	const Store__VolumeUsage *u = jsl_store__volume_usage(s, v);
-	bool streams = can_stream(s, from, n);
-	const char *obstacle = jsl_store__target_obstacle(
-		s, v, n, streams && !from->disk->has_repository);
+	bool streams = can_stream(s, from, to);
+	const char *obstacle =
+		jsl_store__target_obstacle(s, v, to, streams && !from->has_repository);
 	uint64_t free_bytes;
 
 	if (obstacle != NULL)
-		return refuse(why, CONFLICT, "worker %" PRIu64 " %s", to, obstacle);
+		return refuse(why, CONFLICT, "worker %" PRIu64 " %s", to->worker,
+			      obstacle);
 	if (from == NULL || u == NULL || u->generation != v->generation)
 		return refuse(why, UNAVAILABLE,
 			      "the volume is on worker %" PRIu64
 			      ", which is down or cannot use it; try again when that "
 			      "worker is back, or restore a snapshot with --accept-loss",
 			      v->worker);
-	obstacle = repository_obstacle(from->disk, n->disk, streams);
+	obstacle = repository_obstacle(from, to, streams);
 	if (obstacle != NULL)
 		return refuse(why, CONFLICT,
 			      "a move needs the same volumes { repository } on the "
 			      "workers %" PRIu64 " and %" PRIu64 "; %s",
-			      v->worker, to, obstacle);
-	free_bytes = n->disk->free_bytes - jsl_min(promised_bytes, n->disk->free_bytes);
+			      v->worker, to->worker, obstacle);
+	free_bytes = to->free_bytes - jsl_min(promised_bytes, to->free_bytes);
 	if (free_bytes / 2 < u->used_bytes)
-		return refuse(why, CONFLICT,
-			      "the volume and its mirror need %" PRIu64
-			      " MB, but worker %" PRIu64 " has only %" PRIu64 " MB free",
-			      (u->used_bytes >> 19) + 1, to, free_bytes >> 20);
+		return refuse(
+			why, CONFLICT,
+			"the volume and its mirror need %" PRIu64
+			" MB, but %sworker %" PRIu64 " has only %" PRIu64 " MB free",
+			(u->used_bytes >> 19) + 1, to->has_epoch ? "the disk on " : "",
+			to->worker, free_bytes >> 20);
 	return STORE__CODE__OK;
 }
 
 void jsl_store__draft_move(struct jsl_store *s, const Store__Volume *v,
-			   const struct jsl_store_node *to, char *snapshot,
+			   const Store__DiskReport *to, char *snapshot,
 			   struct jsl_store_move_command *ret)
 {
 	*ret = (struct jsl_store_move_command){STORE__COMMAND__INIT, *v,
 					       STORE__VOLUME_MOVE__INIT,
 					       STORE__VOLUME_COPY__INIT};
-	ret->target.disk = to->disk->disk;
+	ret->target.disk = to->disk;
 	ret->target.generation = jsl_store__volume_id(s);
 	ret->move.target = &ret->target;
-	ret->move.worker = to->node.id;
+	ret->move.worker = to->worker;
 	ret->move.accepts_loss = snapshot != NULL;
 	ret->move.snapshot = snapshot;
 	ret->move.changed_at = jsl_store__now(s);
@@ -200,7 +210,7 @@ static void await_source(struct jsl_store *s, Store__Volume v)
 
 static void finish_move(struct jsl_store *s, Store__Volume v)
 {
-	v.worker = jsl_store__disk_worker(s, v.move->target->disk)->node.id;
+	v.worker = jsl_store__disk_worker(s, v.move->target->disk)->worker;
 	jsl_store__append_volume(s, JSL_STORE_COMMAND(FINISH_MOVE), v);
 }
 

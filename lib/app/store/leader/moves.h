@@ -10,18 +10,18 @@
 #include "app/store/leader/nodes.h"
 
 /**
- * Why the worker @to, which may be NULL, cannot get @v, as the end of a sentence about
- * that worker; NULL if it can. With @is_empty, it needs none of the data.
+ * Why the disk @to, which may be NULL, cannot get @v, as the end of a sentence about
+ * its worker; NULL if it can. With @is_empty, it needs none of the data.
  */
 const char *jsl_store__target_obstacle(struct jsl_store *s, const Store__Volume *v,
-				       const struct jsl_store_node *to, bool is_empty);
+				       const Store__DiskReport *to, bool is_empty);
 
 /**
- * Checks that @v can move to the worker @to, after other moves have taken @promised_bytes
- * of its disk. Returns OK, or a code with a sentence in @why.
+ * Checks that @v can move to the disk @to, after other moves have taken @promised_bytes
+ * of it. Returns OK, or a code with a sentence in @why.
  */
 Store__Code jsl_store__check_move(struct jsl_store *s, const Store__Volume *v,
-				  uint64_t to, uint64_t promised_bytes,
+				  const Store__DiskReport *to, uint64_t promised_bytes,
 				  char why[JSL_STORE_TEXT_MAX]);
 
 /** A command BEGIN_MOVE without an owner, and its parts. */
@@ -34,7 +34,7 @@ struct jsl_store_move_command {
 
 /** @snapshot (borrowed) is the source of a recovery, or NULL. */
 void jsl_store__draft_move(struct jsl_store *s, const Store__Volume *v,
-			   const struct jsl_store_node *to, char *snapshot,
+			   const Store__DiskReport *to, char *snapshot,
 			   struct jsl_store_move_command *ret);
 
 /** Appends the next command that the move of @v needs, if any. */

@@ -38,13 +38,15 @@ struct jsl_store_node {
 	uint64_t known_key;	   /* it has the secrets up to this number (S14) */
 	struct jsl_store_subscriber subscriber;
 	Store__FunctionProblems *problems; /* the last report of a worker, or NULL */
-	Store__DiskReport *disk;	   /* likewise; sorted by id */
+	Store__DiskChecks *checks;	   /* likewise */
+	const Store__DiskReport *disk;	   /* of its own directory, in `disks`; or NULL */
 	Store__MachineReport *machine;	   /* NULL also for a peer of 0.5 */
 	Store__MachineLoad *load;	   /* likewise */
 };
 
 struct jsl_store_nodes {
 	struct jsl_order by_id;
+	struct jsl_order disks; /* reports (owned), by worker; their volumes by id */
 	uint64_t slack_ms;
 	uint64_t slack_at;  /* when the slack is computed again */
 	uint64_t commit_ms; /* how long the commit of the last command took */
@@ -52,6 +54,16 @@ struct jsl_store_nodes {
 	 * keys is current (S14). 0: that time is over. */
 	uint64_t stale_keys_until_at;
 };
+
+/** The memory of @n for further instances. A worker of 0.5 reports none. */
+static inline uint64_t jsl_store__spare_mb(const struct jsl_store_node *n)
+{
+	const Store__MachineLoad *load = n->load;
+
+	return load != NULL && load->memory_mb > load->needed_mb
+		       ? load->memory_mb - load->needed_mb
+		       : 0;
+}
 
 void jsl_store__send(struct jsl_store *s, uint64_t to, const Store__Message *m);
 void jsl_store__send_to_gateways(struct jsl_store *s, const Store__Message *m);

@@ -233,9 +233,6 @@ merge_text(struct jsl_store *s, const struct jsl_state_version *v,
 static void merge_lost(struct jsl_store *s, const struct jsl_state_version *v,
 		       const Store__Volume *volume)
 {
-	const struct jsl_store_node *n =
-		jsl_order_get(&s->session.nodes.by_id, volume->worker);
-
 	merge_text(s, v, JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE),
 		   "The function %s is down, because its volume is on worker %" PRIu64
 		   ", which %s. If the disk is lost, check whether jsl-client volume %s "
@@ -243,40 +240,52 @@ static void merge_lost(struct jsl_store *s, const struct jsl_state_version *v,
 		   "%s restore latest --accept-loss, or start again without data by "
 		   "naming empty in place of latest.",
 		   volume->name, volume->worker,
-		   n != NULL && n->disk != NULL
+		   jsl_store__own_disk(s, volume->worker) != NULL
 			   ? "has another directory of volumes now. First check that its "
 			     "disk is mounted at volumes { dir }, and restart the worker"
 			   : "is down or cannot use that disk. Start the worker",
 		   volume->name, volume->name);
 }
 
-/* Compares @volume and its worker @home, which may be NULL, with the worker @n. */
-static void merge_comparison(struct jsl_store *s, const struct jsl_state_version *v,
-			     const Store__Volume *volume,
-			     const struct jsl_store_node *home,
-			     const struct jsl_store_node *n)
+/* An ordinary takeover is no problem. */
+static void merge_outage(struct jsl_store *s, const struct jsl_state_version *v,
+			 const Store__Disk *d)
 {
-	const Store__VolumeUsage *u = jsl_store__directory(n, volume->id);
+	struct jsl_store_disk_view draft;
+
+	if (jsl_store__disk_view(s, d, &draft)->problem != NULL)
+		merge_text(
+			s, v, JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE),
+			"The function %s is down, because its disk %s is unavailable. An "
+			"administrator finds the cause with jsl-client disks.",
+			v->meta->name, d->name);
+}
+
+/* Compares @volume and its disk @home, which may be NULL, with the disk @other. */
+static void merge_comparison(struct jsl_store *s, const struct jsl_state_version *v,
+			     const Store__Volume *volume, const Store__DiskReport *home,
+			     const Store__DiskReport *other)
+{
+	const Store__VolumeUsage *u = jsl_store__directory(other, volume->id);
 	char text[JSL_COPY_TEXT_MAX];
 
 	if (u != NULL &&
-	    jsl_copy_role_of(volume, n->disk->disk, u->generation) == JSL_COPY_UNKNOWN)
+	    jsl_copy_role_of(volume, other->disk, u->generation) == JSL_COPY_UNKNOWN)
 		merge_text(s, v, JSL_FUNCTION_PROBLEM(VOLUME_OLD_COPY), "%s: %s",
 			   volume->name,
-			   jsl_copy_explain(&(Store__Volume){.disk = n->disk->disk,
+			   jsl_copy_explain(&(Store__Volume){.disk = other->disk,
 							     .generation = u->generation,
-							     .worker = n->node.id},
+							     .worker = other->worker},
 					    volume->worker, text));
-	if (home != NULL && home->disk->has_password && n->disk->has_password &&
-	    home->disk->repository == n->disk->repository &&
-	    home->disk->password != n->disk->password)
+	if (home != NULL && home->has_password && other->has_password &&
+	    home->repository == other->repository && home->password != other->password)
 		merge_text(s, v, JSL_FUNCTION_PROBLEM(SNAPSHOT_PASSWORD),
 			   "Worker %" PRIu64
 			   " cannot restore the snapshots that worker %" PRIu64
 			   " takes of the volume %s, because their snapshot passwords "
 			   "differ. Give all workers the same volumes { password-file }, "
 			   "but keep both passwords until each repository opens with it.",
-			   n->node.id, home->node.id, volume->name);
+			   other->worker, home->worker, volume->name);
 }
 
 /* A worker that has the disk reports the other problems of its volumes itself. */
@@ -284,17 +293,18 @@ static void merge_volume(struct jsl_store *s, const Store__Volume *volume)
 {
 	const struct jsl_state_version *v =
 		jsl_state_function(&s->state, volume->name, 0);
-	const struct jsl_store_node *home =
-		jsl_store__disk_reporter(s, volume->disk, NULL);
+	const Store__DiskReport *home = jsl_store__disk_reporter(s, volume->disk, NULL);
+	const Store__Disk *d = jsl_state_disk(&s->state, volume->disk);
+	const struct jsl_order *reports = &s->session.nodes.disks;
 
-	if (v != NULL && home == NULL)
+	if (v == NULL)
+		return;
+	if (home == NULL && d != NULL)
+		merge_outage(s, v, d);
+	else if (home == NULL)
 		merge_lost(s, v, volume);
-	for (size_t i = 0; v != NULL && i < s->session.nodes.by_id.n; i++) {
-		const struct jsl_store_node *n = jsl_order_at(&s->session.nodes.by_id, i);
-
-		if (n->disk != NULL)
-			merge_comparison(s, v, volume, home, n);
-	}
+	for (size_t i = 0; i < reports->n; i++)
+		merge_comparison(s, v, volume, home, jsl_order_at(reports, i));
 }
 
 /* A worker of a later release may know further codes. */

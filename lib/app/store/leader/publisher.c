@@ -18,7 +18,7 @@ struct draft {
 	struct jsl_endpoint endpoints[JSL_STORE_PAGE_MAX];
 	Store__Endpoint *pointers[JSL_STORE_PAGE_MAX];
 	uint64_t gone[JSL_STORE_PAGE_MAX];
-	Store__DiskVolumes volumes;
+	Store__DiskVolumes *of_disks[JSL_DISKS_MAX]; /* owned, like page.volumes */
 };
 
 static const struct jsl_state_version *find_listed(const struct jsl_state *st,
@@ -100,27 +100,51 @@ static void continue_pass(const struct jsl_state *st, struct jsl_store_subscribe
 	to->in_pass = i < st->versions.n || !has_room(d);
 }
 
-/* Returns the memory of the list (given), or NULL. */
-static Store__Volume **add_volumes(struct jsl_store *s, struct draft *d)
+/* Returns the list (given), or NULL without memory. */
+static Store__DiskVolumes *list_volumes(struct jsl_store *s,
+					const Store__DiskReport *report)
 {
+	const Store__DiskReport *other =
+		jsl_store__disk_reporter(s, report->disk, report);
 	const struct jsl_order *all = &s->state.volumes;
-	uint64_t disk = d->recipient->disk->disk;
-	const struct jsl_store_node *other =
-		jsl_store__disk_reporter(s, disk, d->recipient);
-	Store__DiskVolumes *list = d->page.volumes = &d->volumes;
+	Store__DiskVolumes *list =
+		jsl_store__alloc(s, 1, sizeof(*list) + all->n * sizeof(void *));
 
+	if (list == NULL)
+		return NULL;
 	store__disk_volumes__init(list);
-	list->disk = disk;
+	list->disk = report->disk;
+	list->has_epoch = report->has_epoch;
+	list->epoch = report->epoch;
 	if (other != NULL)
-		JSL_STORE_SET(list, duplicate, other->node.id);
-	list->of = jsl_store__alloc(s, all->n, sizeof(void *));
-	for (size_t i = 0; list->of != NULL && i < all->n; i++) {
+		JSL_STORE_SET(list, duplicate, other->worker);
+	list->of = (Store__Volume **)(list + 1);
+	for (size_t i = 0; i < all->n; i++) {
 		Store__Volume *v = jsl_order_at(all, i);
 
-		if (jsl_volume_names_disk(v, disk))
+		if (jsl_volume_names_disk(v, report->disk))
 			list->of[list->n_of++] = v;
 	}
-	return list->of;
+	return list;
+}
+
+static void add_volumes(struct jsl_store *s, struct draft *d)
+{
+	const struct jsl_order *reports = &s->session.nodes.disks;
+	uint64_t worker = d->recipient->node.id;
+
+	d->page.of_disks = d->of_disks;
+	for (size_t i = jsl_order_rank(reports, worker);
+	     jsl_order_key(reports, i) == worker; i++) {
+		const Store__DiskReport *report = jsl_order_at(reports, i);
+
+		if (!report->has_epoch)
+			d->page.volumes = list_volumes(s, report);
+		else if (d->page.n_of_disks < JSL_DISKS_MAX &&
+			 (d->of_disks[d->page.n_of_disks] = list_volumes(s, report)) !=
+				 NULL)
+			d->page.n_of_disks++;
+	}
 }
 
 static void begin_pass(const struct jsl_store *s, struct jsl_store_subscriber *to)
@@ -141,7 +165,6 @@ bool jsl_store__is_behind(const struct jsl_store *s, const struct jsl_store_node
 static void send_page(struct jsl_store *s, struct jsl_store_node *n, bool begins)
 {
 	struct jsl_store_subscriber *to = &n->subscriber;
-	Store__Volume **volumes = NULL;
 	Store__Message m = STORE__MESSAGE__INIT;
 	struct draft d;
 
@@ -160,13 +183,15 @@ static void send_page(struct jsl_store *s, struct jsl_store_node *n, bool begins
 		d.page.seq = to->sent_seq;
 		JSL_STORE_SET(&d.page, edition, s->state.edition);
 		if (to->lacks_volumes)
-			volumes = add_volumes(s, &d);
+			add_volumes(s, &d);
 		to->lacks_volumes = false;
 	}
 	to->n_pages++;
 	m.page = &d.page;
 	jsl_store__send(s, n->node.id, &m);
-	free(volumes);
+	free(d.page.volumes);
+	for (size_t i = 0; i < d.page.n_of_disks; i++)
+		free(d.of_disks[i]);
 }
 
 static void send_pages(struct jsl_store *s, struct jsl_store_node *n)

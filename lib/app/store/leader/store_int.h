@@ -26,6 +26,7 @@
  *	files.h        lists files that the voters have confirmed, and unlists idle ones
  *	file_health.h  tells the nodes how well the voters keep the files
  *	problems.h     tells the gateways which functions have problems
+ *	takeovers.h    gives each replicated disk an owner, and grants its leases
  *	capacity.h     bounds the size of the state, and deletes expired jobs
  *	outbox.h       appends commands to the journal, and keeps store time
  *	accounts.h     shares the slots among the owners, and checks their quotas
@@ -55,6 +56,7 @@
 #include "app/store/leader/rollouts.h"
 #include "app/store/leader/rpc.h"
 #include "app/store/leader/runs.h"
+#include "app/store/leader/takeovers.h"
 #include "app/store/leader/tasks.h"
 #include "app/store/leader/volumes.h"
 #include "app/store/objects/state_machine.h"
@@ -93,6 +95,7 @@ struct jsl_store_session {
 	struct jsl_store_volumes volumes;
 	struct jsl_store_machines machines;
 	struct jsl_store_drains drains;
+	struct jsl_store_takeovers takeovers;
 	struct jsl_store_files files;
 	struct jsl_store_file_health file_health;
 	struct jsl_store_problems problems;
@@ -114,7 +117,9 @@ struct jsl_store {
 	struct jsl_catalog *catalog;	     /* as a worker */
 	char unfit[256]; /* why this worker can run no programs; "": it can */
 	Store__FunctionProblems *own_problems; /* this worker's last report, or NULL */
-	Store__DiskReport *own_disk;	       /* likewise */
+	Store__DiskChecks *own_checks;	       /* likewise */
+	struct jsl_order
+		own_disks; /* likewise, by disk; its own directory has the key 0 */
 	Store__MachineReport *own_machine;
 	Store__MachineLoad *own_load;
 };

@@ -28,16 +28,16 @@ static void await_news(struct jsl_store *s, struct jsl_store_waiter *w)
 
 /* ---- placement ---- */
 
-/* The free space of the disk of @n if all its volumes were full. It may be negative. */
-static double unpromised_bytes(const struct jsl_store *s, const struct jsl_store_node *n)
+/* The free space of @disk if all its volumes were full. It may be negative. */
+static double unpromised_bytes(const struct jsl_store *s, const Store__DiskReport *disk)
 {
-	double bytes = (double)n->disk->free_bytes;
+	double bytes = (double)disk->free_bytes;
 
 	for (size_t i = 0; i < s->state.volumes.n; i++) {
 		const Store__Volume *v = jsl_order_at(&s->state.volumes, i);
 		const Store__VolumeUsage *usage;
 
-		if (v->disk != n->disk->disk || jsl_volume_is_deleting(v))
+		if (v->disk != disk->disk || jsl_volume_is_deleting(v))
 			continue;
 		usage = jsl_store__volume_usage(s, v);
 		bytes -= (double)size_bytes(v);
@@ -47,22 +47,27 @@ static double unpromised_bytes(const struct jsl_store *s, const struct jsl_store
 	return bytes;
 }
 
-/* The worker with @id if its disk may get another volume, or NULL. */
-static const struct jsl_store_node *eligible(const struct jsl_store *s, uint64_t id)
+/* The own directory of the worker @id if it may get another volume, or NULL. */
+static const Store__DiskReport *eligible(const struct jsl_store *s, uint64_t id)
 {
-	const struct jsl_store_node *n = jsl_order_get(&s->session.nodes.by_id, id);
+	const Store__DiskReport *disk = jsl_store__own_disk(s, id);
 
-	if (n == NULL || n->disk == NULL || jsl_store__disk_worker(s, n->disk->disk) != n)
+	if (disk == NULL || jsl_store__disk_worker(s, disk->disk) != disk)
 		return NULL;
-	return jsl_state_disk_has_room(&s->state, n->disk->disk) ? n : NULL;
+	return jsl_state_disk_has_room(&s->state, disk->disk) ? disk : NULL;
+}
+
+/* The mirror needs as much space as the data (V3). */
+static bool fits(const Store__Volume *v, const Store__DiskReport *disk)
+{
+	return disk->free_bytes >= 2 * size_bytes(v);
 }
 
 struct choice {
-	const struct jsl_store_node *best;     /* among the workers with enough space */
-	const struct jsl_store_node *roomiest; /* among all eligible workers */
+	const Store__DiskReport *best;	   /* among the workers with enough space */
+	const Store__DiskReport *roomiest; /* among all eligible workers */
 };
 
-/* The mirror needs as much space as the data (V3). */
 static struct choice choose_worker(struct jsl_store *s,
 				   const struct jsl_store_revision *revision)
 {
@@ -71,25 +76,23 @@ static struct choice choose_worker(struct jsl_store *s,
 
 	jsl_store__add_hosts(s, revision, &hosts);
 	for (size_t i = 0; i < hosts.n_workers; i++) {
-		const struct jsl_store_node *n = eligible(s, hosts.workers[i].id);
+		const Store__DiskReport *disk = eligible(s, hosts.workers[i].id);
 
-		if (n == NULL)
+		if (disk == NULL)
 			continue;
-		if (c.roomiest == NULL ||
-		    n->disk->free_bytes > c.roomiest->disk->free_bytes)
-			c.roomiest = n;
-		if (n->disk->free_bytes >= 2 * size_bytes(revision->volume) &&
+		if (c.roomiest == NULL || disk->free_bytes > c.roomiest->free_bytes)
+			c.roomiest = disk;
+		if (fits(revision->volume, disk) &&
 		    (c.best == NULL ||
-		     unpromised_bytes(s, n) > unpromised_bytes(s, c.best)))
-			c.best = n;
+		     unpromised_bytes(s, disk) > unpromised_bytes(s, c.best)))
+			c.best = disk;
 	}
 	jsl_rollout_deinit(&hosts);
 	return c;
 }
 
 static void refuse_placement(struct jsl_store *s, struct jsl_store_waiter *w,
-			     const Store__Volume *v,
-			     const struct jsl_store_node *roomiest)
+			     const Store__Volume *v, const Store__DiskReport *roomiest)
 {
 	if (roomiest == NULL)
 		jsl_store__refuse(
@@ -105,8 +108,7 @@ static void refuse_placement(struct jsl_store *s, struct jsl_store_waiter *w,
 			" MB of free disk space for its data and its mirror, and no "
 			"worker has more than %" PRIu64
 			" MB; lower volume_mb (--volume-mb), or free some disk space",
-			v->size_mb, 2 * (uint64_t)v->size_mb,
-			roomiest->disk->free_bytes >> 20);
+			v->size_mb, 2 * (uint64_t)v->size_mb, roomiest->free_bytes >> 20);
 }
 
 /* The store has no source of random bytes, so this is a hash under its random seed. */
@@ -121,7 +123,7 @@ uint64_t jsl_store__volume_id(struct jsl_store *s)
 }
 
 static void add_record(struct jsl_store *s, struct jsl_store_waiter *w, Store__Volume v,
-		       const struct jsl_store_node *n)
+		       const Store__DiskReport *disk)
 {
 	struct jsl_store_context context = {
 		.reserved = JSL_STATE_VOLUME_COST, .catalog = true, .owner = w->owner};
@@ -131,8 +133,8 @@ static void add_record(struct jsl_store *s, struct jsl_store_waiter *w, Store__V
 		return;
 	v.id = jsl_store__volume_id(s);
 	v.generation = jsl_store__volume_id(s);
-	v.disk = n->disk->disk;
-	v.worker = n->node.id;
+	v.disk = disk->disk;
+	v.worker = disk->worker;
 	v.created = s->time.wall_ms;
 	JSL_STORE_SET(&v, created_at, jsl_store__now(s));
 	v.has_was_deployed = v.was_deployed = false;
@@ -154,6 +156,47 @@ static void place(struct jsl_store *s, struct jsl_store_waiter *w,
 		refuse_placement(s, w, revision->volume, c.roomiest);
 }
 
+bool jsl_store__awaits_takeover(struct jsl_store *s, struct jsl_store_waiter *w,
+				const Store__Disk *d)
+{
+	struct jsl_store_disk_view draft;
+
+	if (d->state != JSL_DISK_STATE(READY))
+		jsl_store__refuse(s, w, STORE__CODE__VOLUME_UNAVAILABLE, "the disk %s %s",
+				  d->name, jsl_disk_obstacle(d));
+	else if (jsl_store__disk_view(s, d, &draft)->problem != NULL)
+		jsl_store__refuse(
+			s, w, STORE__CODE__VOLUME_UNAVAILABLE,
+			"the disk %s is unavailable; an administrator finds the "
+			"cause with jsl-client disks",
+			d->name);
+	return !w->replied;
+}
+
+static void place_on_disk(struct jsl_store *s, struct jsl_store_waiter *w,
+			  const Store__Volume *v, const Store__Disk *d)
+{
+	const Store__DiskReport *report = jsl_store__disk_worker(s, d->id);
+
+	if (report == NULL)
+		(void)jsl_store__awaits_takeover(s, w, d);
+	else if (!jsl_state_disk_has_room(&s->state, d->id))
+		jsl_store__refuse(s, w, STORE__CODE__VOLUME_UNAVAILABLE,
+				  "the disk %s has %d volumes; choose another one",
+				  d->name, JSL_STATE_VOLUMES_PER_DISK);
+	else if (!fits(v, report))
+		jsl_store__refuse(
+			s, w, STORE__CODE__VOLUME_UNAVAILABLE,
+			"a volume of %" PRIu32 " MB needs %" PRIu64
+			" MB of free space for its data and its mirror, and the disk "
+			"%s has %" PRIu64
+			" MB; lower volume_mb (--volume-mb), or resize the disk",
+			v->size_mb, 2 * (uint64_t)v->size_mb, d->name,
+			report->free_bytes >> 20);
+	else
+		add_record(s, w, *v, report);
+}
+
 /* ---- rollouts ---- */
 
 static bool is_overdue(const struct jsl_store *s, const Store__Volume *v)
@@ -165,8 +208,9 @@ static bool is_overdue(const struct jsl_store *s, const Store__Volume *v)
 static void check_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 			 const Store__Volume *v)
 {
-	const struct jsl_store_node *first = jsl_store__disk_reporter(s, v->disk, NULL);
-	const struct jsl_store_node *second = jsl_store__disk_reporter(s, v->disk, first);
+	const Store__DiskReport *first = jsl_store__disk_reporter(s, v->disk, NULL);
+	const Store__DiskReport *second = jsl_store__disk_reporter(s, v->disk, first);
+	const Store__Disk *d = jsl_state_disk(&s->state, v->disk);
 
 	if (v->move != NULL)
 		jsl_store__refuse(s, w, STORE__CODE__VOLUME_CONFLICT,
@@ -179,7 +223,9 @@ static void check_worker(struct jsl_store *s, struct jsl_store_waiter *w,
 				  " both have the disk of the volume, whose current data "
 				  "is on worker %" PRIu64
 				  "; stop the worker with the copy, and deploy again",
-				  first->node.id, second->node.id, v->worker);
+				  first->worker, second->worker, v->worker);
+	else if (first == NULL && d != NULL)
+		(void)jsl_store__awaits_takeover(s, w, d);
 	else if (first == NULL && !jsl_store__awaits_disks(s))
 		jsl_store__refuse(s, w, STORE__CODE__VOLUME_UNAVAILABLE,
 				  "the volume is on worker %" PRIu64
@@ -198,15 +244,19 @@ bool jsl_store__volume_is_ready(struct jsl_store *s, struct jsl_store_waiter *w,
 				const struct jsl_store_revision *revision)
 {
 	const Store__Volume *v = revision->volume;
-	const struct jsl_store_node *n = jsl_store__disk_worker(s, v->disk);
+	const Store__DiskReport *report = jsl_store__disk_worker(s, v->disk);
+	const Store__Disk *d = jsl_state_disk(&s->state, v->disk);
+	bool is_due = w->rollout->volume_ticket <= s->outbox.done_ticket;
 
 	if (v->id != 0) {
 		w->rollout->volume = v->id;
-		if (v->state == JSL_VOLUME_STATE(READY) && n != NULL &&
-		    n->node.id == v->worker && v->move == NULL)
+		if (v->state == JSL_VOLUME_STATE(READY) && report != NULL &&
+		    report->worker == v->worker && v->move == NULL)
 			return true;
 		check_worker(s, w, v);
-	} else if (w->rollout->volume_ticket <= s->outbox.done_ticket) {
+	} else if (is_due && d != NULL) {
+		place_on_disk(s, w, v, d);
+	} else if (is_due) {
 		place(s, w, revision);
 	}
 	if (!w->replied)
@@ -286,8 +336,14 @@ void jsl_store__append_volume(struct jsl_store *s, Store__Command__Kind kind,
 	s->session.volumes.ticket = c.ticket;
 }
 
+static void follow(struct jsl_store *s, Store__Volume v, uint64_t worker)
+{
+	v.worker = worker;
+	jsl_store__append_volume(s, STORE__COMMAND__KIND__FOLLOW_DISK, v);
+}
+
 /* The first worker that reports a disk to a new leader may have only a copy of it. */
-static void follow(struct jsl_store *s, Store__Volume v, const struct jsl_store_node *to)
+static void follow_directory(struct jsl_store *s, const Store__Volume *v, uint64_t worker)
 {
 	char text[2 * JSL_STORE_TEXT_MAX];
 
@@ -298,11 +354,10 @@ static void follow(struct jsl_store *s, Store__Volume v, const struct jsl_store_
 	snprintf(text, sizeof(text),
 		 "the volume %s changes from worker %" PRIu64 " to worker %" PRIu64
 		 ", which now has its directory of volumes",
-		 v.name, v.worker, to->node.id);
+		 v->name, v->worker, worker);
 	if (s->opts.io->warn != NULL)
 		s->opts.io->warn(s->opts.arg, text);
-	v.worker = to->node.id;
-	jsl_store__append_volume(s, STORE__COMMAND__KIND__FOLLOW_DISK, v);
+	follow(s, *v, worker);
 }
 
 /*
@@ -323,26 +378,31 @@ static void abandon(struct jsl_store *s, const Store__Volume *v)
 		jsl_store__append_volume(s, STORE__COMMAND__KIND__ABANDON_VOLUME, *v);
 }
 
-/* Appends the next command that @v needs. */
+/* Appends the next command that @v needs. A new owner of a replicated disk gets its calls
+ * while it attaches, so that it prepares their instances meanwhile. */
 static void reconcile(struct jsl_store *s, const Store__Volume *v)
 {
-	const struct jsl_store_node *n = jsl_store__disk_worker(s, v->disk);
-	bool is_reported = n != NULL && jsl_store__volume_usage(s, v) != NULL;
+	const Store__DiskReport *report = jsl_store__disk_worker(s, v->disk);
+	const Store__Disk *d = jsl_state_disk(&s->state, v->disk);
+	bool is_reported = report != NULL && jsl_store__volume_usage(s, v) != NULL;
 
-	if (n != NULL && !is_reported && jsl_volume_is_deleting(v))
+	if (d != NULL && d->owner != 0 && d->owner != v->worker)
+		follow(s, *v, d->owner);
+	else if (report != NULL && !is_reported && jsl_volume_is_deleting(v))
 		jsl_store__append_volume(s, STORE__COMMAND__KIND__DROP_VOLUME, *v);
 	else if (is_reported && v->state == JSL_VOLUME_STATE(CREATING))
 		jsl_store__append_volume(s, STORE__COMMAND__KIND__CONFIRM_VOLUME, *v);
 	else if (jsl_volume_is_pending(v) && !jsl_store__volume_is_rolling_out(s, v))
 		abandon(s, v);
-	else if (n != NULL && n->node.id != v->worker)
-		follow(s, *v, n);
+	else if (report != NULL && report->worker != v->worker)
+		follow_directory(s, v, report->worker);
 	else if (v->move != NULL)
 		jsl_store__advance_move(s, v);
 }
 
-static void note_news(struct jsl_store *s)
+void jsl_store__volumes_have_news(struct jsl_store *s)
 {
+	jsl_store__problems_of_volumes_changed(s);
 	s->session.volumes.has_news = true;
 	jsl_store__wake(s, &s->session.volumes.waiters);
 }
@@ -350,21 +410,46 @@ static void note_news(struct jsl_store *s)
 void jsl_store__take_disk(struct jsl_store *s, struct jsl_store_node *n,
 			  Store__DiskReport *report)
 {
-	if (n->disk == NULL && report == NULL)
-		return;
-	jsl_store__problems_of_volumes_changed(s);
-	if (n->disk != NULL && (report == NULL || n->disk->disk != report->disk))
+	if (report->has_epoch && jsl_store__disk_reporter(s, report->disk, NULL) == NULL)
+		jsl_store__takeovers_wake(s);
+	if (jsl_store__set_disk(s, n, report))
 		s->session.volumes.lost_at = jsl_store__now(s);
-	jsl_store__set_disk(s, n, report);
-	note_news(s);
+	jsl_store__volumes_have_news(s);
+}
+
+void jsl_store__lose_disk(struct jsl_store *s, const Store__DiskReport *report)
+{
+	if (report == NULL)
+		return;
+	jsl_store__drop_disk(s, report);
+	s->session.volumes.lost_at = jsl_store__now(s);
+	jsl_store__volumes_have_news(s);
+}
+
+void jsl_store__lose_disks(struct jsl_store *s, const struct jsl_store_node *n)
+{
+	const Store__DiskReport *report;
+
+	while ((report = jsl_order_get(&s->session.nodes.disks, n->node.id)) != NULL)
+		jsl_store__lose_disk(s, report);
+}
+
+static void end_former_report(struct jsl_store *s, uint64_t disk)
+{
+	const Store__DiskReport *report = jsl_store__disk_reporter(s, disk, NULL);
+	const Store__Disk *d = jsl_state_disk(&s->state, disk);
+
+	if (report != NULL && report->has_epoch && JSL_RULE(S52_FORMER) &&
+	    (d == NULL || d->epoch != report->epoch))
+		jsl_store__lose_disk(s, report);
 }
 
 void jsl_store__volumes_applied(struct jsl_store *s, const struct jsl_state_effect *e)
 {
-	if (!e->has_disk)
-		return;
-	jsl_store__problems_of_volumes_changed(s);
-	note_news(s);
+	if (e->replicated_disk != 0)
+		end_former_report(s, e->replicated_disk);
+	if (e->has_disk || e->replicated_disk != 0)
+		jsl_store__volumes_have_news(s);
 }
 
 void jsl_store__volumes_tick(struct jsl_store *s)

@@ -28,6 +28,13 @@ struct jsl_store_volumes {
 bool jsl_store__volume_is_ready(struct jsl_store *s, struct jsl_store_waiter *w,
 				const struct jsl_store_revision *revision);
 
+/**
+ * For a replicated disk @d that nobody reports. Refuses @w, unless a takeover is under
+ * way. Returns false if it has.
+ */
+bool jsl_store__awaits_takeover(struct jsl_store *s, struct jsl_store_waiter *w,
+				const Store__Disk *d);
+
 /** True if a rollout would mount @v. */
 bool jsl_store__volume_is_rolling_out(const struct jsl_store *s, const Store__Volume *v);
 
@@ -48,9 +55,15 @@ void jsl_store__append_volume(struct jsl_store *s, Store__Command__Kind kind,
 
 /* ---- for the session ---- */
 
-/** Replaces the last report of the node @n with @report (taken), which may be NULL. */
+/** Takes @report. */
 void jsl_store__take_disk(struct jsl_store *s, struct jsl_store_node *n,
 			  Store__DiskReport *report);
+/** Ends @report, which may be NULL. */
+void jsl_store__lose_disk(struct jsl_store *s, const Store__DiskReport *report);
+/** Ends all reports of @n. */
+void jsl_store__lose_disks(struct jsl_store *s, const struct jsl_store_node *n);
+/** A record, a report or the view of a replicated disk has changed. */
+void jsl_store__volumes_have_news(struct jsl_store *s);
 void jsl_store__volumes_applied(struct jsl_store *s, const struct jsl_state_effect *e);
 
 /** Call the first one before the woken RPCs are served, and the second one afterwards. */

@@ -71,6 +71,15 @@ bool jsl_disk_is_sound(const Store__Disk *d)
 	       jsl_disk_refusal(d) == NULL;
 }
 
+const char *jsl_disk_obstacle(const Store__Disk *d)
+{
+	if (d->state == JSL_DISK_STATE(UNADOPTED))
+		return "comes from a backup; an administrator must adopt it first";
+	return d->state == JSL_DISK_STATE(DELETING)
+		       ? "is being deleted"
+		       : "has not been created yet; see jsl-client disks";
+}
+
 struct jsl_disk_record jsl_disk_record_of(const Store__Disk *d)
 {
 	return (struct jsl_disk_record){

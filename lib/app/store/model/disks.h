@@ -30,6 +30,9 @@ const char *jsl_disk_refusal(const Store__Disk *d);
 /** True if a state may keep @d. */
 bool jsl_disk_is_sound(const Store__Disk *d);
 
+/** Why @d, which is not READY, takes no volumes, as the end of a sentence about it. */
+const char *jsl_disk_obstacle(const Store__Disk *d);
+
 /** The part of @d that the cores of ownership know. */
 struct jsl_disk_record jsl_disk_record_of(const Store__Disk *d);
 

@@ -21,7 +21,8 @@ enum {
 	STORED_FILE = 128,
 	ALIAS = 256,
 	NUMBER = 512,
-	INVITATION = 1024
+	INVITATION = 1024,
+	DISK = 2048
 };
 
 /* What a successful reply must contain. */
@@ -32,6 +33,7 @@ enum {
 	REPLY_NAMED_FUNCTION, /* if the RPC has a name */
 	REPLY_NAMED_KEY,      /* likewise */
 	REPLY_NAMED_VOLUME,   /* likewise */
+	REPLY_NAMED_DISK,     /* likewise */
 	REPLY_KEY,
 	REPLY_FILE,
 	REPLY_ABOUT,
@@ -92,6 +94,12 @@ static const struct jsl_rpc_type types[] = {
 	RPC(DRAIN_MACHINE, 0_6, ADMINS, 0, REPLY_MACHINE),
 	RPC(RESUME_MACHINE, 0_6, ADMINS, 0, REPLY_MACHINE),
 	RPC(REMOVE_MACHINE, 0_6, ADMINS, 0, REPLY_MACHINE),
+	RPC(DISKS, 0_6, ADMINS, 0, REPLY_NAMED_DISK),
+	RPC(CREATE_DISK, 0_6, ADMINS, NAME | DISK, REPLY_NAMED_DISK),
+	RPC(ADOPT_DISK, 0_6, ADMINS, NAME, REPLY_NAMED_DISK),
+	RPC(MOVE_DISK, 0_6, ADMINS, NAME, REPLY_NAMED_DISK),
+	RPC(RESIZE_DISK, 0_6, ADMINS, NAME, REPLY_NAMED_DISK),
+	RPC(DELETE_DISK, 0_6, ADMINS, NAME, REPLY_ANY),
 	RPC(ABOUT, 0_2, ALL_KEYS, 0, REPLY_ABOUT),
 	RPC(PUT_KEY, 0_2, ADMINS, KEY, REPLY_KEY),
 	RPC(PUT_KEY_WITH_ROOM, 0_3, ADMINS, KEY, REPLY_KEY),
@@ -159,6 +167,7 @@ bool jsl_rpc_is_valid(const Store__RpcRequest *rpc)
 	has |= rpc->file != NULL && rpc->file->sha256.len == JSL_STORE_HASH_LEN
 		       ? STORED_FILE
 		       : 0;
+	has |= rpc->disk != NULL ? DISK : 0;
 	has |= is_valid_key(rpc->key) ? KEY : 0;
 	has |= rpc->invitation != NULL &&
 			       rpc->invitation->key.len == JSL_INVITATION_KEY_LEN
@@ -192,6 +201,7 @@ bool jsl_rpc_reply_is_complete(const Store__RpcRequest *rpc, const Store__RpcRep
 	case REPLY_NAMED_FUNCTION: return rpc->name == NULL || reply->n_functions > 0;
 	case REPLY_NAMED_KEY: return rpc->name == NULL || reply->n_keys == 1;
 	case REPLY_NAMED_VOLUME: return rpc->name == NULL || reply->n_volumes == 1;
+	case REPLY_NAMED_DISK: return rpc->name == NULL || reply->n_disks == 1;
 	case REPLY_KEY: return reply->n_keys == 1;
 	case REPLY_FILE:
 		return reply->file != NULL &&

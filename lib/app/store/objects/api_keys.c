@@ -139,6 +139,10 @@ static int change_key(struct jsl_state *st, struct jsl_state_owner *owner,
 		jsl_store_release(key->limits);
 		key->limits = jsl_steal(&by->limits);
 	}
+	if (by->disks != NULL) {
+		jsl_store_release(key->disks);
+		key->disks = jsl_steal(&by->disks);
+	}
 	return by->domains != NULL ? set_grants(st, owner, jsl_steal(&by->domains)) : 0;
 }
 

@@ -3,6 +3,7 @@
 
 #include "app/store/objects/kind.h"
 #include "app/store/objects/moves.h"
+#include "app/store/state/disks.h"
 #include "base/rule.h"
 
 /* A directory that drops out of the list, because its worker stays away, is unclaimed. */
@@ -31,7 +32,9 @@ static bool begin(Store__Volume *v, const struct jsl_state *st, const Store__Com
 
 	if (by->move == NULL || v->move != NULL ||
 	    by->former_generation != v->generation ||
-	    !jsl_state_disk_has_room(st, by->move->target->disk))
+	    !jsl_state_disk_has_room(st, by->move->target->disk) ||
+	    (by->move->target->disk != v->disk &&
+	     !jsl_state_may_use_disk(st, v->owner, by->move->target->disk)))
 		return false;
 	v->move = by->move;
 	v->move_problem = NULL;

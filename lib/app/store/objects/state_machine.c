@@ -7,6 +7,7 @@
 #include <jsl/err.h>
 
 #include "app/store/objects/api_keys.h"
+#include "app/store/objects/disks.h"
 #include "app/store/objects/jobs.h"
 #include "app/store/objects/listings.h"
 #include "app/store/objects/machines.h"
@@ -29,7 +30,7 @@ static const struct jsl_object_kind *const kinds[] = {
 	&jsl_job_kind,			       /* uses a version, and holds listings */
 	&jsl_row_kind,			       /* shares the requests of its jobs */
 	&jsl_volume_kind, /* of an API key, and perhaps of a function */
-	&jsl_machines_kind,
+	&jsl_machines_kind, &jsl_disk_kind,
 };
 
 int jsl_state_init(struct jsl_state *st, uint64_t seed)

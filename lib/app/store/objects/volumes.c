@@ -13,6 +13,7 @@
 #include "app/store/objects/moves.h"
 #include "app/store/objects/settings.h"
 #include "app/store/objects/volumes.h"
+#include "app/store/state/disks.h"
 #include "base/cleanup.h"
 #include "base/rule.h"
 #include "base/util.h"
@@ -86,6 +87,9 @@ bool jsl_volumes_predict(const struct jsl_state *st, const Store__Command *c,
 	const Store__Settings *by = c->settings != NULL ? c->settings : &unnamed;
 	const Store__Volume *attached = jsl_state_volume_of(st, c->name);
 	const Store__Volume *own = jsl_state_volume(st, pending);
+	const Store__Disk *disk = by->volume_disk != NULL
+					  ? jsl_state_disk_named(st, by->volume_disk)
+					  : NULL;
 
 	if (attached == NULL && by->volume == NULL)
 		return false;
@@ -93,6 +97,8 @@ bool jsl_volumes_predict(const struct jsl_state *st, const Store__Command *c,
 		*ret_next = *attached;
 	else
 		*ret_next = own != NULL && jsl_volume_is_pending(own) ? *own : blank;
+	if (ret_next->id == 0 && disk != NULL)
+		ret_next->disk = disk->id;
 	ret_next->name = c->name;
 	ret_next->owner = jsl_changes_owner_after(st, c);
 	if (by->volume != NULL)

@@ -20,7 +20,8 @@ extern const struct jsl_object_kind jsl_volume_kind;
 
 /**
  * Fills @ret_next with the volume that the function has after @c, or returns false if it
- * has none. A new volume is the record @pending; if that is missing, its id is 0.
+ * has none. A new volume is the record @pending; if that is missing, its id is 0, and
+ * so is its disk unless @c names a replicated one.
  * @ret_next borrows from @st and @c.
  */
 bool jsl_volumes_predict(const struct jsl_state *st, const Store__Command *c,

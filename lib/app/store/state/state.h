@@ -118,6 +118,7 @@ struct jsl_state {
 	struct jsl_order volumes;  /* by id */
 	struct jsl_order attached; /* the same, by name; see volumes.h */
 	Store__Machines *machines; /* or NULL */
+	struct jsl_order disks;	   /* the replicated ones, by id */
 };
 
 /* The effect of a command. Pointers are borrowed until the next command. */
@@ -148,7 +149,8 @@ struct jsl_state_effect {
 	bool has_disk;
 	bool has_other_disks; /* it names further disks, or has done so */
 	uint64_t volume, disk;
-	bool has_machines; /* the command was PUT_MACHINES */
+	bool has_machines;	  /* the command was PUT_MACHINES */
+	uint64_t replicated_disk; /* of PUT_DISK or DROP_DISK; otherwise 0 */
 };
 
 static inline bool jsl_state_job_ended(const Store__Job *job)

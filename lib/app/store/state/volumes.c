@@ -4,7 +4,9 @@
 #include <string.h>
 
 #include "app/store/model/plan.h"
+#include "app/store/state/disks.h"
 #include "app/store/state/volumes.h"
+#include "base/rule.h"
 
 /* ---- lookups ---- */
 
@@ -32,7 +34,7 @@ bool jsl_volume_names_disk(const Store__Volume *v, uint64_t disk)
 	for (size_t i = 0; i < v->n_obsolete; i++)
 		if (v->obsolete[i]->disk == disk)
 			return true;
-	return v->disk == disk || (v->move != NULL && v->move->target->disk == disk);
+	return jsl_volume_is_on_disk(v, disk);
 }
 
 /* ---- limits ---- */
@@ -41,17 +43,17 @@ size_t jsl_state_count_volumes(const struct jsl_state *st, uint64_t disk)
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < st->volumes.n; i++) {
-		const Store__Volume *v = jsl_order_at(&st->volumes, i);
-
-		n += v->disk == disk ||
-		     (v->move != NULL && v->move->target->disk == disk);
-	}
+	for (size_t i = 0; i < st->volumes.n; i++)
+		n += jsl_volume_is_on_disk(jsl_order_at(&st->volumes, i), disk);
 	return n;
 }
 
 bool jsl_state_disk_has_room(const struct jsl_state *st, uint64_t disk)
 {
+	const Store__Disk *d = jsl_state_disk(st, disk);
+
+	if (d != NULL && d->state != JSL_DISK_STATE(READY) && JSL_RULE(O6_CLOSED))
+		return false;
 	return jsl_state_count_volumes(st, disk) < JSL_STATE_VOLUMES_PER_DISK;
 }
 
@@ -89,6 +91,8 @@ enum jsl_volume_obstacle jsl_state_volume_obstacle(const struct jsl_state *st,
 						   const Store__Settings *settings,
 						   const Store__Request *code)
 {
+	const Store__Volume *now = jsl_state_volume_of(st, next->name);
+
 	if (code != NULL && !jsl_plan_has_instances(code))
 		return JSL_VOLUME_IS_PROGRAM;
 	if (settings->schedule != NULL)
@@ -100,6 +104,9 @@ enum jsl_volume_obstacle jsl_state_volume_obstacle(const struct jsl_state *st,
 		if (v->n_jobs > 0)
 			return JSL_VOLUME_HAS_JOBS;
 	}
+	if ((now == NULL || now->owner != next->owner) &&
+	    !jsl_state_may_use_disk(st, next->owner, next->disk))
+		return JSL_VOLUME_NOT_GRANTED;
 	return jsl_state_volume_exceeds_quota(st, next) ? JSL_VOLUME_OVER_QUOTA
 							: JSL_VOLUME_NO_OBSTACLE;
 }

@@ -26,6 +26,7 @@ enum jsl_volume_obstacle {
 	JSL_VOLUME_HAS_SCHEDULE,
 	JSL_VOLUME_HAS_ALIASES,
 	JSL_VOLUME_HAS_JOBS,
+	JSL_VOLUME_NOT_GRANTED,
 	JSL_VOLUME_OVER_QUOTA
 };
 
@@ -44,6 +45,12 @@ static inline bool jsl_volume_is_pending(const Store__Volume *v)
 	return !v->was_deployed && !jsl_volume_is_deleting(v);
 }
 
+/** True if @v is on @disk, or on its way there. */
+static inline bool jsl_volume_is_on_disk(const Store__Volume *v, uint64_t disk)
+{
+	return v->disk == disk || (v->move != NULL && v->move->target->disk == disk);
+}
+
 /** True if the worker of @disk needs the record @v. */
 bool jsl_volume_names_disk(const Store__Volume *v, uint64_t disk);
 
@@ -52,7 +59,7 @@ Store__Volume *jsl_state_volume(const struct jsl_state *st, uint64_t id);
 /** The volume that is attached to @name, or NULL. The function need not exist. */
 Store__Volume *jsl_state_volume_of(const struct jsl_state *st, const char *name);
 
-/** The number of records that are on @disk or on their way there. */
+/** The number of records that are on @disk in that sense. */
 size_t jsl_state_count_volumes(const struct jsl_state *st, uint64_t disk);
 /** True if @disk can take another record. */
 bool jsl_state_disk_has_room(const struct jsl_state *st, uint64_t disk);
