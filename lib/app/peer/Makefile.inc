@@ -12,6 +12,9 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/ports.c %D%/ports.h \
 	%D%/services.c %D%/services.h \
 	%D%/store.c %D%/store.h \
+	%D%/disks/disks.c %D%/disks/disks.h %D%/disks/disks_int.h \
+	%D%/disks/driver.c %D%/disks/driver.h \
+	%D%/disks/jobs.c \
 	%D%/files/disk_watch.c %D%/files/disk_watch.h \
 	%D%/files/files.c %D%/files/files.h \
 	%D%/files/files_log.c %D%/files/files_log.h \
@@ -36,6 +39,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/host/remember.c \
 	%D%/host/restore.c \
 	%D%/host/sleep.c \
+	%D%/host/standby.c \
 	%D%/host/streams.c \
 	%D%/host/timer.c \
 	%D%/host/transcript.c %D%/host/transcript.h \
@@ -61,6 +65,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/volumes/listings.c \
 	%D%/volumes/moves.c \
 	%D%/volumes/notify.c \
+	%D%/volumes/replicated.c \
 	%D%/volumes/replies.c \
 	%D%/volumes/report.c \
 	%D%/volumes/repository.c %D%/volumes/repository.h \

@@ -346,6 +346,8 @@ static int make_store(struct peer_store *p, struct daemon_node *owner)
 				      .applications = conf->functions.applications,
 				      .clock = name_clock(owner->self->id),
 				      .files = file_bounds(conf),
+				      .takeover_ms = conf->volumes.takeover_ms,
+				      .default_disk = conf->volumes.default_disk,
 				      .accepted_loss =
 					      owner->daemon->options->accept_loss};
 
@@ -452,7 +454,9 @@ int peer_store_init(struct peer_store *p, struct daemon_node *owner,
 	if (r != 0)
 		return r;
 	host_open_volumes(p->host, node->data_dir);
-	host_start(p->host, peer);
+	if (host_start(p->host, peer) < 0)
+		return daemon_fail_start(owner->daemon->program, -ENOMEM,
+					 "out of memory");
 	jsl_peer_observe(peer, on_output, on_fit, p);
 	return 0;
 }

@@ -575,7 +575,10 @@ static void close_seat(struct jsl_seating *s, uint64_t now_us, struct jsl_seat *
 {
 	if (seat->closed_until_us != 0 || !JSL_RULE(W2_CLOSE))
 		return;
-	seat->pause_us = jsl_min(jsl_max(2 * seat->pause_us, PAUSE_MIN_US), PAUSE_MAX_US);
+	/* Calls have no other worker than that of a volume, whose lease may return soon.
+	 */
+	seat->pause_us = jsl_min(jsl_max(2 * seat->pause_us, PAUSE_MIN_US),
+				 jsl_seating_is_pinned(s) ? SECOND_US : PAUSE_MAX_US);
 	seat->closed_until_us = now_us + seat->pause_us;
 	s->review_at_us = jsl_min(s->review_at_us, seat->closed_until_us);
 	s->edition = 0;

@@ -191,6 +191,14 @@ static bool needs_leader(const struct host *h, uint64_t now_us, uint64_t number)
 	       (age_ms >= ELECTION_MS && host__version(h, number) == NULL);
 }
 
+/* O3. A paused instance must not get a call, which another owner may soon serve. */
+static bool lacks_lease(const struct host *h, uint64_t number)
+{
+	const struct host_version *v = host__version(h, number);
+
+	return v != NULL && peer_disks_use(h->disks, v->volume_disk) == PEER_DISK_PAUSED;
+}
+
 struct jsl_blob *host__probe(struct host *h, const struct jsl_blob *request)
 {
 	struct jsl_message_answer answer = {.kind = JSL_ANSWER_REFUSED};
@@ -227,6 +235,11 @@ void host__call(struct host *h, const struct jsl_node_request *request)
 	}
 	if (needs_leader(h, now_us, m.number)) {
 		refuse(h, request->id, JSL_REFUSAL_UNKNOWN, "the worker has no leader");
+		return;
+	}
+	if (lacks_lease(h, m.number)) {
+		refuse(h, request->id, JSL_REFUSAL_UNABLE,
+		       "the worker has no lease for the function's disk");
 		return;
 	}
 	if (m.terms.nested && h->volumes != NULL && host__delays_own_start(h, &m)) {
@@ -312,6 +325,15 @@ static void put_back(struct host *h, uint64_t now_us, struct host_call *c)
 		abandon(h, now_us, c);
 }
 
+/* O2. Another worker may have the disk by now, so the gateway takes the call for lost. */
+static void withhold_if_stale(const struct host_instance *i, struct host_call *c)
+{
+	if (c->cancelled || peer_disks_may_respond(i->host->disks, i->volume.disk))
+		return;
+	(void)jsl_node_reply(i->host->node, c->node.key.lo, NULL);
+	c->cancelled = true;
+}
+
 static void conclude(struct host_instance *i, uint64_t now_us, struct host_call *c,
 		     const struct jsl_call_result *result)
 {
@@ -328,6 +350,7 @@ static void conclude(struct host_instance *i, uint64_t now_us, struct host_call 
 	if (result->exceeds_max_streams && strcmp(c->call.method, "GET") == 0)
 		answer.kind = JSL_ANSWER_FULL;
 	jsl_pool_answered(i->host->pool, now_us, &c->pooled, result->run_us);
+	withhold_if_stale(i, c);
 	finish(i->host, c, &answer);
 }
 
@@ -399,6 +422,7 @@ void host__head(void *instance, void *tag, const struct jsl_call_result *head)
 
 	c->has_head = true;
 	jsl_pool_streaming(i->host->pool, &c->pooled);
+	withhold_if_stale(i, c);
 	respond(i->host, c, &answer);
 	drop_request(c);
 	host__act(i->host, jsl_now_us());

@@ -154,6 +154,12 @@ void host__command_exited(struct host_command *c, const struct jsl_result *resul
 	set_result(c, result);
 }
 
+void host__command_lost(struct host_command *c, const char *why)
+{
+	c->has_result = c->restarts_server = false;
+	set_reason(c, (struct jsl_result){.status = JSL_STATUS_INTERNAL, .message = why});
+}
+
 static void conclude(struct host_command *c)
 {
 	const struct jsl_message_probe server = {

@@ -158,6 +158,8 @@ static bool has_finished(const struct host *h, uint64_t now_us)
 {
 	struct jsl_node_stats stats;
 
+	if (!peer_disks_have_left(h->disks, now_us))
+		return false;
 	if (now_us >= h->phase_end_us)
 		return !jsl_pool_awaits_end(h->pool);
 	jsl_node_stats(h->node, &stats);

@@ -3,6 +3,7 @@
  * The host on its loop: the requests, the actions of the pool, and the timer.
  */
 
+#include <errno.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 
@@ -136,6 +137,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		host_members_changed(h);
 	host__schedule(h, host__drain(h, now_us));
 	host__act(h, now_us);
+	host__stand_by(h);
 	host__schedule(h, host__diagnose(h, now_us));
 	host__schedule(h, host__log_abandoned(h, now_us));
 	host__schedule(h, host__remember(h, now_us));
@@ -146,6 +148,7 @@ void host_leave(struct host *h)
 	uint64_t now_us = jsl_now_us();
 
 	host__remember_last(h);
+	peer_disks_leave(h->disks);
 	host__begin_drain(h, now_us);
 	host__schedule(h, now_us);
 }
@@ -284,6 +287,7 @@ struct host *host_new(struct daemon_node *owner, struct jsl_store *store)
 	jsl_list_init(&h->commands);
 	jsl_list_init(&h->dump_requests);
 	host__observe(h);
+	host__init_standby(h);
 	make_cores(h);
 	h->timer = evtimer_new(owner->daemon->base, on_timer, h);
 	if (h->pool == NULL || h->records == NULL || h->timer == NULL) {
@@ -298,16 +302,19 @@ void host_open_volumes(struct host *h, const char *data_dir)
 	h->volumes = peer_volumes_new(h->owner, data_dir);
 }
 
-void host_start(struct host *h, struct jsl_peer *peer)
+int host_start(struct host *h, struct jsl_peer *peer)
 {
 	h->peer = peer;
 	h->node = jsl_peer_node(peer);
 	h->runner = jsl_peer_runner(peer);
 	h->owner->arg = h;
 	h->owner->on_change = on_change;
-	if (h->volumes != NULL)
-		peer_volumes_start(h->volumes, h->store, h->runner,
-				   &host__volume_callbacks, h);
+	if (h->volumes == NULL)
+		return 0;
+	peer_volumes_start(h->volumes, h->store, h->runner, &host__volume_callbacks, h);
+	h->disks =
+		peer_disks_new(h->owner, h->store, h->volumes, &host__disk_callbacks, h);
+	return h->disks != NULL ? 0 : -ENOMEM;
 }
 
 void host_free(struct host *h)
@@ -320,6 +327,8 @@ void host_free(struct host *h)
 	host__close_memos(h);
 	host__free_instances(h);
 	host__free_commands(h);
+	host__free_standby(h);
+	peer_disks_free(h->disks);
 	peer_volumes_free(h->volumes);
 	host__free_dump_requests(h);
 	diagnosis_deinit(&h->diagnosis);

@@ -30,8 +30,8 @@ int host_open_logs(struct host *h, const char *data_dir);
 int host_open_memos(struct host *h, const char *data_dir);
 /** Likewise for the volumes. A worker that cannot have any continues without them. */
 void host_open_volumes(struct host *h, const char *data_dir);
-/** Call this with the new peer (borrowed), before the loop runs. */
-void host_start(struct host *h, struct jsl_peer *peer);
+/** Call this with the new peer (borrowed), before the loop runs. Returns 0 or -ENOMEM. */
+int host_start(struct host *h, struct jsl_peer *peer);
 /** Kills the instances. Call it before the peer and the store are freed. NULL is fine.
  */
 void host_free(struct host *h);

@@ -16,6 +16,7 @@
 #include "app/functions/pool/pool.h"
 #include "app/functions/records.h"
 #include "app/logs/logs.h"
+#include "app/peer/disks/disks.h"
 #include "app/peer/host/diagnosis.h"
 #include "app/peer/host/host.h"
 #include "app/peer/host/machine.h"
@@ -57,6 +58,7 @@ struct host_version {
 	struct jsl_version_settings settings;	   /* for new instances */
 	char volume_path[JSL_VOLUME_PATH_MAX + 1]; /* likewise; "": it has no volume */
 	uint32_t volume_mb;
+	uint64_t volume_disk;
 
 	/* Why its last instance has failed. The texts may be NULL. */
 	enum jsl_status status;
@@ -81,6 +83,9 @@ struct host_volume {
 	struct peer_claim claim;
 	struct jsl_spec *spec; /* until the instance is ready */
 	uint64_t claimed_us;
+	uint64_t disk;	  /* from its claim on */
+	bool awaits_disk; /* it claims the volume when that is attached */
+	bool has_exited;  /* a command that waits for its admission (V8) */
 	bool is_mounted, is_admitted, is_refused;
 	char why[PEER_VOLUME_TEXT_MAX]; /* the instance is stopped or refused, or "" */
 };
@@ -132,6 +137,15 @@ struct host_restore {
 		request_id; /* the last worker that was asked about the next one */
 };
 
+/** The code that a takeover would need (O4). */
+struct host_standby {
+	struct jsl_catalog_observer observer;
+	uint64_t digest; /* of the disks for which this worker stands by; 0: none */
+	uint64_t passed; /* the versions up to this number are done */
+	uint64_t number; /* of the version that is being prepared, or 0 */
+	struct jsl_instance *jvm;
+};
+
 struct host {
 	struct daemon_node *owner;
 	struct jsl_peer *peer;
@@ -144,6 +158,7 @@ struct host {
 	struct jsl_records *records;
 	struct jsl_logs *logs;
 	struct peer_volumes *volumes; /* NULL: this worker has none */
+	struct peer_disks *disks;     /* likewise */
 	struct jsl_catalog_observer log_observer;
 	uint64_t memory_bytes;
 	uint64_t least_bytes; /* that an instance counts for while it is awake */
@@ -173,6 +188,7 @@ struct host {
 	bool is_unfit;	    /* its runner cannot start JVMs */
 	bool declines_jobs; /* because it is drained */
 
+	struct host_standby standby;
 	struct host_restore restore;
 	struct host_remember *remember;
 
@@ -262,6 +278,8 @@ void host__command_output(struct host_command *c, enum jsl_instance_stream strea
 			  struct jsl_bytes bytes);
 /** The program has exited with @result, which no later event changes. */
 void host__command_exited(struct host_command *c, const struct jsl_result *result);
+/** The changes of the exited @c may not be stored, so @why replaces its result. */
+void host__command_lost(struct host_command *c, const char *why);
 /** Its instance is about to be freed. @why counts only without an earlier result. */
 void host__command_ended(struct host_command *c, const struct jsl_result *why);
 void host__free_commands(struct host *h);
@@ -286,6 +304,9 @@ bool host__hand_over(struct host *h, uint64_t now_us);
 void host__free_handovers(struct host *h);
 
 /* instances.c */
+/** Options without callbacks and a volume. They borrow @spec, which gets the limits. */
+struct jsl_instance_opts host__instance_opts(const struct jsl_version_settings *settings,
+					     struct jsl_spec *spec);
 void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__cut(const struct jsl_pool_action *a);
 void host__stop(const struct jsl_pool_action *a);
@@ -363,6 +384,12 @@ void host__asleep(struct host_instance *i, uint64_t now_us,
 		  const struct jsl_sleep_info *info);
 void host__awake(struct host_instance *i, uint64_t now_us);
 
+/* standby.c */
+void host__init_standby(struct host *h);
+/** Begin to prepare the next version, if there is one. */
+void host__stand_by(struct host *h);
+void host__free_standby(struct host *h);
+
 /* streams.c */
 /** Let the retired @i begin its shutdown hooks as soon as it has only WebSockets. */
 void host__stop_with_websockets(struct host_instance *i);
@@ -377,6 +404,9 @@ void host__schedule(struct host *h, uint64_t at_us);
 /* versions.c */
 /** Begin to follow the catalog. */
 void host__observe(struct host *h);
+/** The settings of @e on this worker. Returns 0; -ENOMEM. */
+int host__find_settings(const struct host *h, const Store__Endpoint *e,
+			struct jsl_version_settings *ret);
 /** Describe the version @number to the pool, if the catalog has it. */
 void host__introduce(struct host *h, uint64_t now_us, uint64_t number);
 /** Describe all versions that the pool has or that have a minimum. */
@@ -397,6 +427,7 @@ void host__report_load(struct host *h, uint64_t now_us);
 
 /* volumes.c */
 extern const struct peer_volumes_callbacks host__volume_callbacks;
+extern const struct peer_disks_callbacks host__disk_callbacks;
 /** The on_needs_volume of an instance. */
 void host__claim_volume(void *instance);
 /** V4. True if the nested call @m may come from the start that it would wait for. */

@@ -281,6 +281,7 @@ static void on_end(void *arg, const struct jsl_result *why)
 		host__command_exited(i->command, why);
 		if (i->volume.is_mounted && has_exited_by_itself(why)) {
 			peer_claim_ready(&i->volume.claim);
+			i->volume.has_exited = true;
 			return; /* V8: it ends with its admission */
 		}
 	}
@@ -402,30 +403,39 @@ static void set_callbacks(struct jsl_instance_opts *opts, struct host_instance *
 	opts->on_needs_volume = host__claim_volume;
 }
 
+struct jsl_instance_opts host__instance_opts(const struct jsl_version_settings *settings,
+					     struct jsl_spec *spec)
+{
+	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
+
+	spec->limits = settings->limits;
+	spec->stack_mb = settings->stack_mb;
+	opts.spec = spec;
+	opts.background = settings->background;
+	opts.concurrency = settings->concurrency;
+	opts.max_streams = settings->max_streams;
+	opts.start_ms = settings->start_ms;
+	opts.owner = settings->owner;
+	opts.share = settings->owner_share;
+	opts.hibernate = settings->hibernate;
+	opts.is_candidate = jsl_pool_is_candidate(settings->number);
+	return opts;
+}
+
 static int launch(struct host_instance *i)
 {
 	const struct host_version *v = i->version;
-	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
+	struct jsl_instance_opts opts;
 	struct jsl_spec *spec, own;
 	int r = jsl_spec_decode(&spec, jsl_blob_data(v->code), jsl_blob_len(v->code));
 
 	if (r < 0)
 		return r;
 	own = *spec;
-	own.limits = v->settings.limits;
-	own.stack_mb = v->settings.stack_mb;
+	opts = host__instance_opts(&v->settings, &own);
 	if (i->command != NULL)
 		host__command_spec(i->command, &own);
-	opts.spec = &own;
 	opts.is_command = i->command != NULL;
-	opts.background = v->settings.background;
-	opts.concurrency = v->settings.concurrency;
-	opts.max_streams = v->settings.max_streams;
-	opts.start_ms = v->settings.start_ms;
-	opts.owner = v->settings.owner;
-	opts.share = v->settings.owner_share;
-	opts.hibernate = v->settings.hibernate;
-	opts.is_candidate = jsl_pool_is_candidate(v->settings.number);
 	opts.volume_path = v->settings.volume != 0 ? v->volume_path : NULL;
 	set_callbacks(&opts, i);
 	r = jsl_instance_new(&i->jvm, i->host->runner, &opts);

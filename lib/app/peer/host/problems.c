@@ -116,7 +116,8 @@ static void examine(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 {
 	const struct host_version *v = host__version(h, e->number);
 	struct diagnosis_facts facts = {.endpoint = e, .lacks_worker = lacks_worker};
-	bool has_volume = e->volume != NULL && e->volume->worker == h->owner->self->id;
+	bool has_volume = e->volume != NULL && e->volume->worker == h->owner->self->id &&
+			  peer_disks_use(h->disks, e->volume->disk) == PEER_DISK_OPEN;
 	struct peer_volume_problem of_volume, of_snapshots;
 
 	if (has_volume && peer_volumes_problem(h->volumes, e->volume, &of_volume))

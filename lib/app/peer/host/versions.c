@@ -88,16 +88,17 @@ settings_of(const struct host *h, const struct view *view, const Store__Endpoint
 	s.limits = jsl_limits_for_runner(&limits);
 	s.stack_mb = limits.stack_mb;
 	s.memory_bytes = first_reservation(h, limits.memory_mb);
-	if (s.volume != 0) /* V2 */
-		s.current = e->newest && s.worker == h->owner->self->id;
+	if (s.volume != 0) /* V2, O3 */
+		s.current = e->newest && s.worker == h->owner->self->id &&
+			    peer_disks_use(h->disks, e->volume->disk) != PEER_DISK_CLOSED;
 	s.min_here = own_part(h, view, &s, s.min_instances);
 	s.max_here = own_part(h, view, &s, s.max_instances);
 	s.jdk = NULL; /* the settings outlive @e, and the code names its JDK */
 	return s;
 }
 
-static int find_settings(const struct host *h, const Store__Endpoint *e,
-			 struct jsl_version_settings *ret)
+int host__find_settings(const struct host *h, const Store__Endpoint *e,
+			struct jsl_version_settings *ret)
 {
 	struct view view;
 	int r = view_init(&view, h);
@@ -118,6 +119,7 @@ static void keep_settings(struct host_version *v, const Store__Endpoint *e,
 		return;
 	snprintf(v->volume_path, sizeof(v->volume_path), "%s", e->volume->path);
 	v->volume_mb = e->volume->size_mb;
+	v->volume_disk = e->volume->disk;
 }
 
 /* Finds or adds a version that the pool has. Returns NULL without memory. */
@@ -209,7 +211,7 @@ static int take_offer(struct host *h, uint64_t now_us, const Store__Candidate *c
 		.has_code = c->has_spec || (v != NULL && v->code != NULL),
 	};
 
-	if (find_settings(h, c->endpoint, &offer.settings) < 0)
+	if (host__find_settings(h, c->endpoint, &offer.settings) < 0)
 		return -ENOMEM;
 	offer.settings.number = number;
 	if (jsl_pool_offer(h->pool, now_us, &offer) < 0)
@@ -247,7 +249,7 @@ static void adopt(struct host *h, uint64_t now_us, const Store__Endpoint *e)
 
 	if (candidate == NULL || candidate->rollout != e->rollout)
 		return;
-	if (find_settings(h, e, &settings) < 0 ||
+	if (host__find_settings(h, e, &settings) < 0 ||
 	    jsl_pool_describe(h->pool, now_us, &settings) < 0)
 		return;
 	v = keep_version(h, e, &settings);
@@ -282,7 +284,7 @@ int host__load_command(struct host *h, uint64_t number, const Store__Endpoint *e
 	struct jsl_version_settings settings;
 	struct host_version *v;
 
-	if (find_settings(h, e, &settings) < 0)
+	if (host__find_settings(h, e, &settings) < 0)
 		return -ENOMEM;
 	settings.number = number;
 	if (jsl_pool_command(h->pool, jsl_now_us(), &settings) < 0)
@@ -400,7 +402,7 @@ static int load(struct host *h, uint64_t now_us, const Store__Endpoint *e,
 	struct host_version *v;
 
 	adopt(h, now_us, e);
-	if (find_settings(h, e, &settings) < 0)
+	if (host__find_settings(h, e, &settings) < 0)
 		return -ENOMEM;
 	v = keep_version(h, e, &settings);
 	if (v == NULL)

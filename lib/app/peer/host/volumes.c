@@ -86,6 +86,15 @@ static void on_reopen(void *arg, uint64_t number)
 	jsl_pool_retry(h->pool, number);
 }
 
+static void on_resume(void *arg, uint64_t number)
+{
+	uint64_t now_us = jsl_now_us();
+	struct host *h = arg;
+
+	host__introduce(h, now_us, number);
+	jsl_pool_restore(h->pool, now_us, &(struct jsl_pool_memo){.number = number});
+}
+
 static void on_change(void *arg)
 {
 	struct host *h = arg;
@@ -102,32 +111,86 @@ const struct peer_volumes_callbacks host__volume_callbacks = {
 	.on_wait = on_wait,
 	.on_note = on_note,
 	.on_reopen = on_reopen,
+	.on_resume = on_resume,
 	.on_change = on_change,
 };
 
 /* ---- events ---- */
 
-void host__claim_volume(void *instance)
+static void claim(struct host_instance *i)
 {
-	struct host_instance *i = instance;
+	enum peer_disk_use use = peer_disks_use(i->host->disks, i->volume.disk);
 	const struct jsl_version_settings *s = &i->version->settings;
 	struct peer_claim *c = &i->volume.claim;
 
+	i->volume.awaits_disk = use == PEER_DISK_ATTACHING;
+	if (i->volume.awaits_disk)
+		return;
 	c->core.is_candidate = jsl_pool_is_candidate(s->number);
 	c->core.flags = (i->command != NULL ? JSL_ARBITER_COMMAND : 0) |
 			(s->background ? JSL_ARBITER_BACKGROUND : 0);
 	c->core.revision = host_revision_of(i);
-	i->volume.claimed_us = jsl_now_us();
 	c->jvm = i->jvm;
 	c->size_mb = i->version->volume_mb;
-	jsl_pool_await_volume(i->host->pool, i->pooled);
-	if (c->core.is_candidate && host__has_command(i->host, s->volume))
+	if (use == PEER_DISK_CLOSED)
+		on_refuse(c, "the worker does not have the disk of the volume");
+	else if (c->core.is_candidate && host__has_command(i->host, s->volume))
 		on_refuse(c,
 			  "a command is using the volume; try again when it has ended");
-	else if (!peer_volumes_claim(i->host->volumes, s->volume, c))
+	else if (!peer_volumes_claim(i->host->volumes, i->volume.disk, s->volume, c))
 		on_refuse(c, "the directory of the volume is missing on its worker");
+}
+
+void host__claim_volume(void *instance)
+{
+	struct host_instance *i = instance;
+
+	i->volume.claimed_us = jsl_now_us();
+	i->volume.disk = i->version->volume_disk;
+	jsl_pool_await_volume(i->host->pool, i->pooled);
+	claim(i);
 	host__act(i->host, jsl_now_us());
 }
+
+/* ---- replicated disks (O3) ---- */
+
+/* The pool first learns that the calls of a closed disk belong elsewhere. */
+static void on_disk_change(void *arg)
+{
+	struct host *h = arg;
+
+	host__survey(h, jsl_now_us());
+	jsl_list_foreach (it, &h->instances)
+		if (host_instance_of(it)->volume.awaits_disk)
+			claim(host_instance_of(it));
+	on_change(h);
+}
+
+static void on_disk_close(void *arg, uint64_t disk, bool kills, const char *why)
+{
+	struct host *h = arg;
+
+	jsl_list_foreach_safe (it, &h->instances) {
+		struct host_instance *i = host_instance_of(it);
+
+		if (i->volume.disk != disk)
+			continue;
+		if (i->volume.has_exited) {
+			host__command_lost(i->command, why);
+			host__end(i, jsl_now_us(),
+				  &(struct jsl_result){.status = JSL_STATUS_OK});
+			continue;
+		}
+		on_refuse(&i->volume.claim, why);
+		if (kills)
+			jsl_instance_kill(i->jvm);
+	}
+}
+
+const struct peer_disks_callbacks host__disk_callbacks = {
+	.on_change = on_disk_change,
+	.on_close = on_disk_close,
+};
 
 /* ---- calls that would wait for themselves ---- */
 

@@ -54,6 +54,11 @@ static enum jsl_arbiter_access access_by_disk(struct peer_volume *v)
 			   (used + VOLUME_MB - 1) / VOLUME_MB, limit / VOLUME_MB,
 			   v->record->name);
 	v->is_full = volumes__disk_is_full(v->all);
+	if (v->is_full && volumes_are_replicated(v->all))
+		return bar(v, JSL_ARBITER_NO_STARTS,
+			   "the disk %s is full; an administrator can enlarge it with "
+			   "`jsl-client disk %s resize GB`",
+			   v->all->name, v->all->name);
 	if (v->is_full)
 		return bar(v, JSL_ARBITER_NO_STARTS,
 			   "the disk of worker %" PRIu64
@@ -66,7 +71,7 @@ enum jsl_arbiter_access volume__access_of(struct peer_volume *v,
 					  const Store__Volume *record,
 					  enum jsl_copy_role role)
 {
-	const Store__DiskVolumes *records = jsl_catalog_volumes(v->all->catalog);
+	const Store__DiskVolumes *records = volumes__records(v->all);
 	uint64_t worker = v->all->owner->self->id;
 
 	if (records == NULL)

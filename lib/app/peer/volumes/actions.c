@@ -50,6 +50,16 @@ static void grant(struct peer_volume *v, struct peer_claim *c, uint32_t dir)
 	v->all->callbacks->on_refuse(c, why);
 }
 
+static void admit(struct peer_volume *v, struct peer_claim *c)
+{
+	if (volumes_are_replicated(v->all) && !v->is_running &&
+	    (c->core.flags & JSL_ARBITER_COMMAND) == 0) {
+		v->is_running = true;
+		volume__mark_dirty(v);
+	}
+	v->all->callbacks->on_admit(c);
+}
+
 static void refuse(const struct peer_volume *v, const struct jsl_arbiter_action *a)
 {
 	struct peer_claim *c = volume_claim_of(a->claim);
@@ -164,9 +174,7 @@ static void obey(struct peer_volume *v, uint64_t now_us,
 {
 	switch (a->kind) {
 	case JSL_ARBITER_GRANT: grant(v, volume_claim_of(a->claim), a->dir); break;
-	case JSL_ARBITER_ADMIT:
-		v->all->callbacks->on_admit(volume_claim_of(a->claim));
-		break;
+	case JSL_ARBITER_ADMIT: admit(v, volume_claim_of(a->claim)); break;
 	case JSL_ARBITER_REFUSE: refuse(v, a); break;
 	case JSL_ARBITER_EVICT: evict(v, a); break;
 	case JSL_ARBITER_PAUSE: pause_holder(v, volume_claim_of(a->claim), now_us); break;

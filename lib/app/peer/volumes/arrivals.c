@@ -43,7 +43,7 @@ static void take_over(struct peer_volume *v, const Volume__File *file)
 {
 	const struct jsl_arbiter_state source = volume__state_of(file);
 	bool is_shared =
-		volume_repositories_are_shared(&v->all->repositories, file->repository);
+		volume_repositories_are_shared(v->all->repositories, file->repository);
 	struct jsl_inventory inventory;
 
 	volume__decode_inventory(&inventory, file);
@@ -101,7 +101,7 @@ void volume__ask_source(struct peer_volume *v, const Store__Volume *record)
 	query.id = v->id;
 	query.generation = jsl_volume_move_id(record);
 	query.owner = record->owner;
-	JSL_STORE_SET(&query, repository, v->all->repositories.hash);
+	JSL_STORE_SET(&query, repository, v->all->repositories->hash);
 	request = jsl_message_pack(JSL_MESSAGE_VOLUME, &query.base);
 	if (request != NULL)
 		r = jsl_node_request(v->all->owner->node, record->worker, request, 0,

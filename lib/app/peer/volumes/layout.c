@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 #include <event2/util.h>
 
@@ -27,6 +28,7 @@
 #define ID_DIGITS      16
 #define DISK_ID	       "disk-id"
 #define DISK_LOCK      "lock"
+#define LOCKS	       "locks"
 #define STATE	       "state"
 #define PART	       "part" /* a file until it is renamed */
 #define NEW	       ".new" /* ends the name of a volume until it is complete */
@@ -125,14 +127,11 @@ static uint64_t parse_id(const char *text, const char *end)
 
 /* ---- the disk ---- */
 
-int volume_disk_renew_id(struct volume_disk *disk)
+static int store_id(const struct volume_disk *disk)
 {
 	char text[PATH_MAX];
 	int r;
 
-	do
-		evutil_secure_rng_get_bytes(&disk->id, sizeof(disk->id));
-	while (disk->id == 0);
 	snprintf(text, sizeof(text), ID_FORMAT "\n", disk->id);
 	r = replace_file(disk->dir, DISK_ID, text, strlen(text));
 	snprintf(text, sizeof(text), "%s/..", disk->dir);
@@ -142,21 +141,37 @@ int volume_disk_renew_id(struct volume_disk *disk)
 	return r;
 }
 
+int volume_disk_renew_id(struct volume_disk *disk)
+{
+	do
+		evutil_secure_rng_get_bytes(&disk->id, sizeof(disk->id));
+	while (disk->id == 0);
+	return store_id(disk);
+}
+
+/* *@ret_id is 0 if the file is damaged. */
+static int read_id(int dir_fd, uint64_t *ret_id)
+{
+	char text[2 * ID_DIGITS] = "";
+	ssize_t n = read_file(dir_fd, DISK_ID, text, sizeof(text) - 1);
+
+	*ret_id = parse_id(text, "\n");
+	return n < 0 ? (int)n : 0;
+}
+
 static int claim_disk(struct volume_disk *disk)
 {
 	jsl_autoclose int dir_fd = open_dir(disk->dir);
-	char text[2 * ID_DIGITS] = "";
-	ssize_t n;
+	int r;
 
 	if (dir_fd < 0)
 		return dir_fd;
 	disk->lock_fd = lock_file(dir_fd, DISK_LOCK);
 	if (disk->lock_fd < 0)
 		return disk->lock_fd == -EWOULDBLOCK ? -EBUSY : disk->lock_fd;
-	n = read_file(dir_fd, DISK_ID, text, sizeof(text) - 1);
-	if (n < 0)
-		return n == -ENOENT ? volume_disk_renew_id(disk) : (int)n;
-	disk->id = parse_id(text, "\n");
+	r = read_id(dir_fd, &disk->id);
+	if (r < 0)
+		return r == -ENOENT ? volume_disk_renew_id(disk) : r;
 	/* A killed worker may have left a new volume that is not durable yet. */
 	return disk->id != 0 ? sync_dir(disk->dir) : -EBADMSG;
 }
@@ -177,6 +192,64 @@ int volume_disk_open(struct volume_disk *ret_disk, const char *dir)
 	else
 		*ret_disk = disk;
 	return r;
+}
+
+/* An earlier attempt may have left PART. */
+static bool is_empty(const char *path)
+{
+	static const char *const harmless[] = {".", "..", "lost+found", PART};
+	DIR *dir = opendir(path);
+	const struct dirent *entry;
+	size_t i = 0;
+
+	if (dir == NULL)
+		return false;
+	while (i < JSL_COUNT(harmless) && (entry = readdir(dir)) != NULL)
+		for (i = 0;
+		     i < JSL_COUNT(harmless) && strcmp(entry->d_name, harmless[i]) != 0;)
+			i++;
+	(void)closedir(dir);
+	return i < JSL_COUNT(harmless);
+}
+
+int volume_disk_recognize(struct volume_disk *disk, const char *dir, bool is_new)
+{
+	jsl_autoclose int dir_fd = open_dir(dir);
+	char locks[PATH_MAX];
+	uint64_t id;
+	int r;
+
+	if (dir_fd < 0)
+		return dir_fd;
+	disk->dir = realpath(dir, NULL);
+	if (disk->dir == NULL)
+		return -errno;
+	if (strlen(disk->dir) >= PATH_MAX - NAMES_MAX)
+		return -ENAMETOOLONG;
+	r = read_id(dir_fd, &id);
+	if (r == -ENOENT && is_new && is_empty(disk->dir))
+		r = store_id(disk);
+	else if (r == -ENOENT || (r == 0 && id != disk->id))
+		r = -EMEDIUMTYPE;
+	snprintf(locks, sizeof(locks), "%s/" LOCKS, disk->home);
+	return r < 0 ? r : make_dir(locks);
+}
+
+uint64_t volume_disk_space(const char *dir)
+{
+	struct statvfs fs;
+
+	return statvfs(dir, &fs) < 0 ? 0 : (uint64_t)fs.f_bavail * fs.f_frsize;
+}
+
+/* After an error, newer kernels leave ext4 mounted as writable, but refuse this call. */
+int volume_disk_check_writable(const char *dir)
+{
+	jsl_autoclose int dir_fd = open_dir(dir);
+	jsl_autoclose int fd =
+		dir_fd < 0 ? -1 : openat(dir_fd, DISK_ID, O_WRONLY | O_CLOEXEC);
+
+	return fd >= 0 || errno == EMFILE || errno == ENFILE ? 0 : -errno;
 }
 
 void volume_disk_close(struct volume_disk *disk)
@@ -243,8 +316,18 @@ const char *volume_dir(const struct volume_disk *disk, uint64_t id, uint32_t dir
 {
 	if (dir != VOLUME_REPOSITORY)
 		return path_of(disk, id, "", dir_names[dir], ret_path);
-	snprintf(ret_path, PATH_MAX, "%s/" VOLUME_REPOSITORIES "/" ID_FORMAT, disk->dir,
-		 id);
+	snprintf(ret_path, PATH_MAX, "%s/" VOLUME_REPOSITORIES "/" ID_FORMAT,
+		 disk->home != NULL ? disk->home : disk->dir, id);
+	return ret_path;
+}
+
+static const char *lock_path(const struct volume_disk *disk, uint64_t id,
+			     const char *name, char ret_path[PATH_MAX])
+{
+	if (disk->home == NULL)
+		return path_of(disk, id, "", name, ret_path);
+	snprintf(ret_path, PATH_MAX, "%s/" LOCKS "/" ID_FORMAT "-" ID_FORMAT "-%s",
+		 disk->home, disk->id, id, name);
 	return ret_path;
 }
 
@@ -258,11 +341,32 @@ int volume_check_dirs(const struct volume_disk *disk, uint64_t id)
 	return 0;
 }
 
+int volume_pin_dirs(const struct volume_disk *disk, uint64_t id, struct volume_pins *pins)
+{
+	char path[PATH_MAX];
+
+	while (disk->home != NULL && pins->n < JSL_COUNT(pins->fds)) {
+		int fd = open(volume_dir(disk, id, (uint32_t)pins->n, path),
+			      O_PATH | O_CLOEXEC);
+
+		if (fd < 0)
+			return fd;
+		pins->fds[pins->n++] = fd;
+	}
+	return 0;
+}
+
+void volume_unpin_dirs(struct volume_pins *pins)
+{
+	while (pins->n > 0)
+		(void)close(pins->fds[--pins->n]);
+}
+
 int volume_lock(const struct volume_disk *disk, uint64_t id, const char *name)
 {
 	char path[PATH_MAX];
 
-	return lock_file(AT_FDCWD, path_of(disk, id, "", name, path));
+	return lock_file(AT_FDCWD, lock_path(disk, id, name, path));
 }
 
 struct jsl_blob *volume_file_encode(const Volume__File *file)
@@ -363,14 +467,15 @@ int volume_save(const struct volume_disk *disk, uint64_t id, const struct jsl_bl
 
 int volume_remove(const struct volume_disk *disk, uint64_t id)
 {
-	static const char *const files[] = {VOLUME_WRITER_LOCK, VOLUME_TASK_LOCK, PART,
-					    STATE, ""};
+	static const char *const files[] = {PART, STATE, ""};
 	char path[PATH_MAX];
 
 	for (uint32_t dir = 0; dir < VOLUME_REPOSITORY; dir++)
 		if (rmdir(volume_dir(disk, id, dir, path)) < 0 && errno != ENOENT)
 			return -errno;
 	(void)rmdir(volume_dir(disk, id, VOLUME_REPOSITORY, path));
+	(void)unlink(lock_path(disk, id, VOLUME_WRITER_LOCK, path));
+	(void)unlink(lock_path(disk, id, VOLUME_TASK_LOCK, path));
 	for (size_t i = 0; i < JSL_COUNT(files); i++)
 		if (remove(path_of(disk, id, "", files[i], path)) < 0 && errno != ENOENT)
 			return -errno;

@@ -14,6 +14,9 @@
  *	ID/task       locked by the sandbox of a task
  *	snapshots/    the default repositories, named by ID, and their password
  *
+ * A replicated disk has neither locks nor snapshots. They stay in the worker's own
+ * directory, its home, where the locks are named locks/DISK-ID-writer and so on.
+ *
  * Only sandboxes enter the data, the index and the repositories. These functions block,
  * and may run in any thread. They return 0 or -errno unless a comment says otherwise.
  */
@@ -38,10 +41,26 @@ struct volume_disk {
 	char *dir; /* absolute */
 	uint64_t id;
 	int lock_fd;
+	const char *home; /* borrowed; NULL unless it is replicated */
+};
+
+/** Descriptors that keep the directories of a volume in the kernel's cache. */
+struct volume_pins {
+	int fds[VOLUME_REPOSITORY];
+	size_t n;
 };
 
 /** Creates @dir if it is missing. -EBUSY: another worker has it; -EBADMSG: a bad id. */
 int volume_disk_open(struct volume_disk *ret_disk, const char *dir);
+/**
+ * O3. Lets the replicated @disk use @dir, if that has its id. An empty @dir gets the id
+ * if the disk @is_new. -EMEDIUMTYPE: @dir is something else, and has not been changed.
+ */
+int volume_disk_recognize(struct volume_disk *disk, const char *dir, bool is_new);
+/** The bytes that are available in @dir; 0 after an error. */
+uint64_t volume_disk_space(const char *dir);
+/** Fails if the disk in @dir has turned read-only or is gone. It writes nothing. */
+int volume_disk_check_writable(const char *dir);
 /** Gives @disk a new id. After an error, that id lasts only until the worker stops. */
 int volume_disk_renew_id(struct volume_disk *disk);
 void volume_disk_close(struct volume_disk *disk);
@@ -58,6 +77,14 @@ const char *volume_dir(const struct volume_disk *disk, uint64_t id, uint32_t dir
 		       char ret_path[PATH_MAX]);
 /** -ENOENT: one of the volume's directories is missing. */
 int volume_check_dirs(const struct volume_disk *disk, uint64_t id);
+/**
+ * On a replicated disk, lets later lookups of these directories succeed without I/O, so
+ * that the loop can pass their paths to sandboxes while the disk stalls.
+ */
+int volume_pin_dirs(const struct volume_disk *disk, uint64_t id,
+		    struct volume_pins *pins);
+/** This does not block, unless the directories have been removed. */
+void volume_unpin_dirs(struct volume_pins *pins);
 /** Returns a descriptor with the lock @name; -EWOULDBLOCK: it is held; -errno. */
 int volume_lock(const struct volume_disk *disk, uint64_t id, const char *name);
 

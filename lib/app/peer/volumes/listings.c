@@ -61,11 +61,13 @@ static void on_end(void *arg, const struct jsl_volume_result *result)
 		reply.code = VOLUME_REPLY(REPOSITORY);
 		reply.message = (char *)result->message;
 	} else {
-		struct peer_volume *v = jsl_order_get(&l->all->by_id, l->id);
+		struct peer_volume *v = volumes__find(l->all, l->id, 0);
 
-		if (v != NULL)
+		if (v != NULL) {
 			jsl_planner_compare(&v->planner, volume_now_ms(), l->entries,
 					    l->n);
+			volumes__wake(v->all);
+		}
 		reply.snapshots = l->snapshots;
 		reply.n_snapshots = l->n;
 	}

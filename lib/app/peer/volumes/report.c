@@ -34,9 +34,9 @@ static uint64_t copy_bytes(const struct peer_volume *v)
 /* Returns NULL, or why the snapshots of @v are missing or unsafe. */
 static const char *snapshot_fault(const struct peer_volume *v)
 {
-	if (!v->all->repositories.conf->volumes.snapshots)
+	if (!v->all->repositories->conf->volumes.snapshots)
 		return NULL;
-	if (v->all->repositories.restic == NULL)
+	if (v->all->repositories->restic == NULL)
 		return "it has no snapshots, because restic is not installed";
 	for (size_t i = 0; i < VOLUME_FAULTS; i++)
 		if (v->faults[i][0] != '\0')
@@ -165,11 +165,15 @@ void volumes__report(struct peer_volumes *all)
 		return;
 	report.disk = all->disk.id;
 	report.free_bytes = volumes__free_bytes(all) / VOLUME_MB * VOLUME_MB;
-	volume_repositories_describe(&all->repositories, &report);
+	volume_repositories_describe(all->repositories, &report);
+	report.has_epoch = volumes_are_replicated(all);
+	report.epoch = all->epoch;
 	report.of = list;
 	for (size_t i = 0; i < all->by_id.n; i++) {
 		const struct peer_volume *v = jsl_order_at(&all->by_id, i);
 
+		if (v->record == NULL)
+			JSL_STORE_SET(&report, unreadable, report.unreadable + 1);
 		if (!is_shown(v))
 			continue;
 		describe(v, &parts[i].usage);
@@ -194,6 +198,12 @@ static bool is_nearly_full(const struct peer_volume *v, char *text, size_t size)
 			 " MB, and will be stopped when the volume is full; enlarge it "
 			 "with `jsl-client volume %s resize MB`",
 			 WARNING_PERCENT, limit_bytes / VOLUME_MB, v->record->name);
+	else if (volumes__free_bytes(v->all) == 0 && volumes_are_replicated(v->all))
+		snprintf(text, size,
+			 "will be stopped if it keeps writing to its volume, because the "
+			 "disk %s is nearly full; an administrator can enlarge it with "
+			 "`jsl-client disk %s resize GB`",
+			 v->all->name, v->all->name);
 	else if (volumes__free_bytes(v->all) == 0)
 		snprintf(text, size,
 			 "will be stopped if it keeps writing to its volume, because the "
@@ -208,8 +218,7 @@ static bool is_nearly_full(const struct peer_volume *v, char *text, size_t size)
 bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *volume,
 			  struct peer_volume_problem *ret_problem)
 {
-	const struct peer_volume *v =
-		all != NULL ? jsl_order_get(&all->by_id, volume->id) : NULL;
+	const struct peer_volume *v = volumes__get(all, volume->disk, volume->id);
 	struct peer_volume_problem *p = ret_problem;
 
 	p->code = JSL_FUNCTION_PROBLEM(VOLUME_UNAVAILABLE);
@@ -248,7 +257,7 @@ bool peer_volumes_problem(const struct peer_volumes *all, const Store__Volume *v
 
 static bool is_overdue(const struct peer_volume *v)
 {
-	return v->all->repositories.conf->volumes.snapshots && !v->is_unclaimed &&
+	return v->all->repositories->conf->volumes.snapshots && !v->is_unclaimed &&
 	       jsl_agenda_is_overdue(&v->planner.agenda, volume_now_ms());
 }
 
@@ -256,8 +265,7 @@ bool peer_volumes_snapshot_problem(const struct peer_volumes *all,
 				   const Store__Volume *volume,
 				   struct peer_volume_problem *ret_problem)
 {
-	const struct peer_volume *v =
-		all != NULL ? jsl_order_get(&all->by_id, volume->id) : NULL;
+	const struct peer_volume *v = volumes__get(all, volume->disk, volume->id);
 	const char *fault = v != NULL ? snapshot_fault(v) : NULL;
 	struct peer_volume_problem *p = ret_problem;
 
@@ -290,15 +298,15 @@ static uint64_t overdue_flag(const struct peer_volume *v)
 	return is_overdue(v);
 }
 
-static void put_gauge(struct evbuffer *out, const char *name, const char *help,
-		      const struct peer_volumes *all,
-		      uint64_t (*value)(const struct peer_volume *v))
+/* Two disks of this worker may have a directory of one volume. */
+static void put_values(struct evbuffer *out, const char *name,
+		       const struct peer_volumes *all,
+		       uint64_t (*value)(const struct peer_volume *v))
 {
-	jsl_metrics_describe(out, name, help, "gauge");
 	for (size_t i = 0; i < all->by_id.n; i++) {
 		const struct peer_volume *v = jsl_order_at(&all->by_id, i);
 
-		if (is_shown(v))
+		if (is_shown(v) && volumes__find(all->own, v->id, 0) == v)
 			evbuffer_add_printf(out,
 					    "jsl_%s{function=\"%s\",volume=\"%016" PRIx64
 					    "\"} %" PRIu64 "\n",
@@ -306,11 +314,31 @@ static void put_gauge(struct evbuffer *out, const char *name, const char *help,
 	}
 }
 
+static void put_gauge(struct evbuffer *out, const char *name, const char *help,
+		      const struct peer_volumes *all,
+		      uint64_t (*value)(const struct peer_volume *v))
+{
+	jsl_metrics_describe(out, name, help, "gauge");
+	for (; all != NULL; all = volumes__next(all))
+		put_values(out, name, all, value);
+}
+
+static void put_disks(struct evbuffer *out, const struct peer_volumes *all)
+{
+	jsl_metrics_describe(out, "disk_free_bytes",
+			     "Free space on a replicated disk, without the reserve",
+			     "gauge");
+	while ((all = volumes__next(all)) != NULL)
+		evbuffer_add_printf(out, "jsl_disk_free_bytes{disk=\"%s\"} %" PRIu64 "\n",
+				    all->name, volumes__free_bytes(all));
+}
+
 void peer_volumes_metrics(const struct peer_volumes *all, struct evbuffer *out)
 {
 	jsl_metrics_gauge(out, "volume_disk_free_bytes",
 			  "Free space for volumes, without the reserve",
 			  volumes__free_bytes(all));
+	put_disks(out, all);
 	put_gauge(out, "volume_used_bytes", "Data on a volume", all, volume__used_bytes);
 	put_gauge(out, "volume_size_bytes", "Size of a volume", all, volume__limit_bytes);
 	put_gauge(out, "volume_copy_bytes", "Disk space of the copies of a volume", all,

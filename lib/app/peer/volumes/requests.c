@@ -88,7 +88,7 @@ static const char *obstacle_of(const struct peer_volume *v,
 static void begin(struct peer_volumes *all, const Functions__VolumeRequest *query,
 		  struct volume_request request)
 {
-	struct peer_volume *v = jsl_order_get(&all->by_id, query->id);
+	struct peer_volume *v = volumes__find(all, query->id, query->generation);
 	const char *obstacle = obstacle_of(v, query, &request);
 	struct jsl_planner_request r = {.step = step_of(query),
 					.makes = query->if_changed ? JSL_KIND_PERIODIC
@@ -113,7 +113,7 @@ static void begin(struct peer_volumes *all, const Functions__VolumeRequest *quer
 		v->request = request;
 		(void)jsl_stream_ref(request.archive);
 		jsl_planner_request(&v->planner, r);
-		volumes__wake(all);
+		volumes__wake(v->all);
 	}
 }
 
@@ -123,11 +123,11 @@ static const char *lack_of(struct peer_volumes *all,
 {
 	if (query->kind == KIND(EXPORT) || query->kind == KIND(IMPORT))
 		return NULL;
-	if (!all->repositories.conf->volumes.snapshots)
+	if (!all->repositories->conf->volumes.snapshots)
 		return "the worker takes no snapshots, because its jsl.conf has "
 		       "volumes { snapshots = no }";
-	volume_repositories_find_restic(&all->repositories);
-	if (all->repositories.restic == NULL)
+	volume_repositories_find_restic(all->repositories);
+	if (all->repositories->restic == NULL)
 		return "snapshots need restic; install that package on the worker";
 	return NULL;
 }
@@ -136,11 +136,11 @@ static const char *lack_of(struct peer_volumes *all,
 static void send_volume(struct peer_volumes *all, uint64_t request_id,
 			const Functions__VolumeRequest *query)
 {
-	struct peer_volume *v = jsl_order_get(&all->by_id, query->id);
+	struct peer_volume *v = volumes__find(all, query->id, 0);
 	bool is_asked = v != NULL && v->move.may_send && !v->move.has_ended &&
 			jsl_volume_move_id(v->record) == query->generation;
 
-	volumes__wake(all);
+	volumes__wake(v != NULL ? v->all : all);
 	if (is_asked && v->planner.request.step == JSL_STEP_NONE) {
 		v->request =
 			(struct volume_request){.id = request_id, .is_of_move = true};
@@ -150,7 +150,7 @@ static void send_volume(struct peer_volumes *all, uint64_t request_id,
 				.step = JSL_STEP_SEND,
 				.makes = JSL_KIND_MOVE,
 				.shares_repository = volume_repositories_are_shared(
-					&all->repositories, query->repository)});
+					all->repositories, query->repository)});
 		return;
 	}
 	if (is_asked)
@@ -180,9 +180,8 @@ void peer_volumes_take(struct peer_volumes *all, const struct jsl_node_request *
 		begin(all, q, request_of(request, q));
 }
 
-void peer_volumes_cancel(struct peer_volumes *all, uint64_t id)
+static void cancel(struct peer_volumes *all, uint64_t id)
 {
-	volumes__cancel_listing(all, id);
 	for (size_t i = 0; i < all->by_id.n; i++) {
 		struct peer_volume *v = jsl_order_at(&all->by_id, i);
 
@@ -192,4 +191,11 @@ void peer_volumes_cancel(struct peer_volumes *all, uint64_t id)
 		jsl_planner_cancel(&v->planner);
 		volumes__wake(all);
 	}
+}
+
+void peer_volumes_cancel(struct peer_volumes *all, uint64_t id)
+{
+	volumes__cancel_listing(all, id);
+	for (; all != NULL; all = volumes__next(all))
+		cancel(all, id);
 }

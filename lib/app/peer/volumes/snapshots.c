@@ -34,7 +34,7 @@ int volumes__start_restic(struct peer_volumes *all, uint64_t id,
 		complete.reserve_bytes = all->repository_reserve_bytes;
 	if (opts->dir == NULL)
 		complete.lock_fd = -1;
-	return volume_repositories_start(&all->repositories, name, all->runner, complete,
+	return volume_repositories_start(all->repositories, name, all->runner, complete,
 					 ret_task);
 }
 

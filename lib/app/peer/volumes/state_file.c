@@ -9,6 +9,14 @@
 #include "base/cleanup.h"
 #include "base/util.h"
 
+/* The default repositories belong to a worker, so each owner of a disk has other ones. */
+static uint64_t repository_of(const struct peer_volumes *all)
+{
+	if (all->repositories->hash != 0 || !volumes_are_replicated(all))
+		return all->repositories->hash;
+	return all->owner->self->id << 1; /* the hashes are odd */
+}
+
 /* ---- writing ---- */
 
 /* The memory that the message borrows. */
@@ -75,7 +83,8 @@ struct jsl_blob *volume__encode(struct peer_volume *v)
 	JSL_STORE_SET(&file, extra_due, agenda->extra_ms);
 	file.verified = agenda->verified_ms;
 	file.digest = agenda->digest;
-	file.repository = v->all->repositories.hash;
+	file.repository = repository_of(v->all);
+	file.has_is_running = file.is_running = v->is_running;
 	file.unsaved = v->state.unsaved;
 	file.record = v->record;
 	file.dirs = v->state.dirs;
@@ -173,6 +182,7 @@ void volume__decode(struct peer_volume *v, Volume__File *file)
 	v->record = jsl_steal(&file->record);
 	v->writer.saved_generation = v->record->generation;
 	v->writer.saved_is_arriving = volume_is_arriving(v);
+	v->is_running = v->resumes = file->is_running;
 	v->discarded_ms = file->discarded;
 	v->replaced_ms = file->replaced;
 	p->agenda.due_ms = file->snapshot_due;
@@ -180,6 +190,5 @@ void volume__decode(struct peer_volume *v, Volume__File *file)
 	p->agenda.verified_ms = file->verified;
 	p->agenda.digest = file->digest;
 	volume__decode_inventory(&p->inventory, file);
-	jsl_planner_loaded(p, volume_now_ms(),
-			   file->repository == v->all->repositories.hash);
+	jsl_planner_loaded(p, volume_now_ms(), file->repository == repository_of(v->all));
 }

@@ -7,8 +7,6 @@
 
 #include "config.h"
 
-#include <sys/statvfs.h>
-
 #include "app/peer/volumes/volumes_int.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
@@ -22,9 +20,8 @@
 
 static uint64_t available_bytes(const struct peer_volumes *all)
 {
-	struct statvfs fs;
-
-	return statvfs(all->disk.dir, &fs) < 0 ? 0 : (uint64_t)fs.f_bavail * fs.f_frsize;
+	return volumes_are_replicated(all) ? all->available_bytes
+					   : volume_disk_space(all->disk.dir);
 }
 
 uint64_t volumes__free_bytes(const struct peer_volumes *all)
@@ -96,7 +93,7 @@ static bool may_have_grown(const struct peer_volume *v, uint64_t now_us,
 		       (free_bytes != v->measured_free_bytes ? SOON_US : LATER_US);
 }
 
-void peer_volumes_sample(struct peer_volumes *all, uint64_t now_us)
+static void sample(struct peer_volumes *all, uint64_t now_us)
 {
 	uint64_t free_bytes = all->by_id.n > 0 ? volumes__free_bytes(all) : 0;
 
@@ -109,6 +106,12 @@ void peer_volumes_sample(struct peer_volumes *all, uint64_t now_us)
 		live->is_due = true;
 		volumes__wake(all);
 	}
+}
+
+void peer_volumes_sample(struct peer_volumes *all, uint64_t now_us)
+{
+	for (; all != NULL; all = volumes__next(all))
+		sample(all, now_us);
 }
 
 /* Live directories come first, and then the volume that has waited longest. */

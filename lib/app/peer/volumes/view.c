@@ -128,7 +128,7 @@ static void set_view(struct peer_volume *v)
 	if (v->writer.saved_is_arriving && v->access == JSL_ARBITER_OPEN)
 		view.arbiter.access = JSL_ARBITER_UNKNOWN;
 	view.arbiter.takes_snapshots =
-		volume_repositories_are_usable(&v->all->repositories) &&
+		volume_repositories_are_usable(v->all->repositories) &&
 		!volume_is_arriving(v);
 	view.arbiter.has_room = v->state.unsaved != 0 &&
 				volumes__free_bytes(v->all) / 2 > volume__used_bytes(v);
@@ -164,4 +164,8 @@ void volume__review_access(struct peer_volume *v, const Store__Volume *record)
 	set_view(v);
 	if (was_barred && v->access == JSL_ARBITER_OPEN)
 		v->all->callbacks->on_reopen(v->all->arg, newest_revision(v).number);
+	if (v->resumes && v->access == JSL_ARBITER_OPEN) {
+		v->resumes = false;
+		v->all->callbacks->on_resume(v->all->arg, newest_revision(v).number);
+	}
 }

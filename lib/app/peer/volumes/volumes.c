@@ -24,10 +24,9 @@
 #include "base/log.h"
 #include "base/util.h"
 
-#define REPORT_US		 UINT64_C(30000000) /* for the free space, which anything may change */
-#define SEARCH_US		 UINT64_C(5000000) /* between two searches for restic */
-#define SLOW_COPY_BYTES		 (256 * VOLUME_MB)
-#define OTHER_DISK_RESERVE_BYTES (64 * VOLUME_MB)
+#define REPORT_US	UINT64_C(30000000) /* for the free space, which anything may change */
+#define SEARCH_US	UINT64_C(5000000) /* between two searches for restic */
+#define SLOW_COPY_BYTES (256 * VOLUME_MB)
 
 /* ---- the table ---- */
 
@@ -63,6 +62,7 @@ static void free_volume(struct peer_volume *v)
 	free(v->step.listed);
 	jsl_stream_unref(v->request.archive);
 	jsl_blob_unref(v->writer.bytes);
+	volume_unpin_dirs(&v->pins);
 	jsl_store_release(v->record);
 	free(v);
 }
@@ -83,13 +83,25 @@ static int load_volume(void *arg, uint64_t id)
 		return -ENOMEM;
 	v->exists = true;
 	v->damage = r;
-	if (r < 0)
-		jsl_log_write(&all->owner->log, JSL_LOG_WARN, "node",
-			      "the volume in %s/%016" PRIx64 " is damaged: %s",
-			      all->disk.dir, id, jsl_strerror(r));
 	if (file != NULL)
 		volume__decode(v, file);
-	return 0;
+	if (r == 0)
+		return volume_pin_dirs(&all->disk, id, &v->pins);
+	/* A replicated disk is attached again, which may end such an error. */
+	return r == -EIO && volumes_are_replicated(all) ? r : 0;
+}
+
+int volumes__load(struct peer_volumes *all)
+{
+	return volume_disk_list(&all->disk, load_volume, all);
+}
+
+static void log_damage(const struct peer_volume *v)
+{
+	if (v->damage != 0)
+		jsl_log_write(&v->all->owner->log, JSL_LOG_WARN, "node",
+			      "the volume in %s/%016" PRIx64 " is damaged: %s",
+			      v->all->disk.dir, v->id, jsl_strerror(v->damage));
 }
 
 /* Creates what @record asks for. Without memory, the timer tries again. */
@@ -133,8 +145,7 @@ static uint64_t advance(struct peer_volume *v, uint64_t now_us)
 		free_volume(v);
 		return at_us;
 	}
-	volume__review_access(v,
-			      find_record(jsl_catalog_volumes(v->all->catalog), v->id));
+	volume__review_access(v, find_record(volumes__records(v->all), v->id));
 	if (v->exists)
 		at_us = volume__act(v, now_us);
 	if (v->move.retry_us != 0)
@@ -153,7 +164,7 @@ static void leave_if_cloned(struct peer_volumes *all, const Store__DiskVolumes *
 	    !jsl_disk_is_clone(records, all->owner->self->id))
 		return;
 	r = volume_disk_renew_id(&all->disk);
-	volume_repositories_set_disk(&all->repositories, all->disk.id);
+	volume_repositories_set_disk(all->repositories, all->disk.id);
 	jsl_log_write(&all->owner->log, JSL_LOG_WARN, "node",
 		      "%s is a copy of a directory that worker %" PRIu64
 		      " also has, so its volumes are now old copies; jsl-client volumes "
@@ -166,15 +177,19 @@ static void leave_if_cloned(struct peer_volumes *all, const Store__DiskVolumes *
 static void on_timer(evutil_socket_t fd, short what, void *arg)
 {
 	struct peer_volumes *all = arg;
-	const Store__DiskVolumes *records = jsl_catalog_volumes(all->catalog);
+	const Store__DiskVolumes *records = volumes__records(all);
 	uint64_t now_us = jsl_now_us(), at_us = now_us + REPORT_US;
 	struct timeval tv;
 
 	(void)fd;
 	(void)what;
+	if (all->on_closed != NULL)
+		volumes__finish_closing(all);
+	if (all->on_closed != NULL || all->is_paused)
+		return;
 	leave_if_cloned(all, records);
 	if (now_us >= all->searched_us + SEARCH_US) {
-		volume_repositories_find_restic(&all->repositories);
+		volume_repositories_find_restic(all->repositories);
 		all->searched_us = now_us;
 	}
 	for (size_t i = 0; records != NULL && i < records->n_of; i++)
@@ -225,9 +240,10 @@ static void explain_wait(const struct peer_volume *v, struct peer_claim *c)
 						"failed start can be undone");
 }
 
-bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim *c)
+bool peer_volumes_claim(struct peer_volumes *all, uint64_t disk, uint64_t id,
+			struct peer_claim *c)
 {
-	struct peer_volume *v = all != NULL ? jsl_order_get(&all->by_id, id) : NULL;
+	struct peer_volume *v = volumes__get(all, disk, id);
 
 	if (v == NULL || v->is_doomed)
 		return false;
@@ -236,7 +252,7 @@ bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim
 	jsl_arbiter_claim(&v->planner.arbiter, &c->core);
 	if (c->core.is_candidate || (c->core.flags & JSL_ARBITER_COMMAND) != 0)
 		explain_wait(v, c);
-	volumes__wake(all);
+	volumes__wake(v->all);
 	return true;
 }
 
@@ -278,6 +294,10 @@ void peer_claim_drop(struct peer_claim *c)
 	}
 	jsl_list_remove(&c->link);
 	jsl_arbiter_drop(&v->planner.arbiter, &c->core);
+	if (v->is_running && jsl_list_empty(&v->claims)) {
+		v->is_running = false;
+		volume__mark_dirty(v);
+	}
 	volumes__wake(v->all);
 }
 
@@ -291,7 +311,7 @@ static uint64_t reserve_of(const struct peer_volumes *all, const char *dir,
 
 	if (stat(data_dir, &of_data) == 0 && stat(dir, &of_dir) == 0 &&
 	    of_data.st_dev != of_dir.st_dev)
-		return OTHER_DISK_RESERVE_BYTES;
+		return VOLUME_OTHER_DISK_RESERVE_BYTES;
 	return jsl_conf_disk_reserve(all->owner->daemon->conf);
 }
 
@@ -302,15 +322,18 @@ static uint64_t reserve_of(const struct peer_volumes *all, const char *dir,
 static int open_repositories(struct peer_volumes *all, const char *data_dir)
 {
 	const struct jsl_conf *conf = all->owner->daemon->conf;
-	int r = volume_repositories_init(&all->repositories, conf, all->disk.dir,
-					 all->disk.id);
+	int r = -ENOMEM;
 
+	all->repositories = malloc(sizeof(*all->repositories));
+	if (all->repositories != NULL)
+		r = volume_repositories_init(all->repositories, conf, all->disk.dir,
+					     all->disk.id);
 	if (r < 0)
 		return r;
 	if (conf->volumes.snapshots && conf->volumes.repository == NULL)
 		(void)volume_disk_prepare_repositories(&all->disk);
 	all->repository_reserve_bytes =
-		2 * reserve_of(all, all->repositories.base, data_dir);
+		2 * reserve_of(all, all->repositories->base, data_dir);
 	return 0;
 }
 
@@ -323,10 +346,7 @@ static int open_disk(struct peer_volumes *all, const char *dir, const char *data
 	if (r < 0)
 		return r;
 	all->reserve_bytes = reserve_of(all, all->disk.dir, data_dir);
-	all->timer = evtimer_new(all->owner->daemon->base, on_timer, all);
-	if (all->timer == NULL)
-		return -ENOMEM;
-	return volume_disk_list(&all->disk, load_volume, all);
+	return volumes__load(all);
 }
 
 static void explain_absence(struct daemon_node *owner, const char *dir, int err)
@@ -344,6 +364,22 @@ static void explain_absence(struct daemon_node *owner, const char *dir, int err)
 					      : jsl_strerror(err));
 }
 
+struct peer_volumes *volumes__new(struct daemon_node *owner)
+{
+	struct peer_volumes *all = calloc(1, sizeof(*all));
+
+	if (all == NULL)
+		return NULL;
+	all->owner = owner;
+	all->own = all;
+	jsl_list_init(&all->link);
+	jsl_list_init(&all->listings);
+	all->timer = evtimer_new(owner->daemon->base, on_timer, all);
+	if (all->timer == NULL)
+		free(jsl_steal(&all));
+	return all;
+}
+
 struct peer_volumes *peer_volumes_new(struct daemon_node *owner, const char *data_dir)
 {
 	const char *configured = owner->daemon->conf->volumes.dir;
@@ -355,11 +391,7 @@ struct peer_volumes *peer_volumes_new(struct daemon_node *owner, const char *dat
 		return NULL;
 	dir = configured != NULL ? strdup(configured)
 				 : jsl_format("%s/volumes", data_dir);
-	all = calloc(1, sizeof(*all));
-	if (all != NULL) {
-		all->owner = owner;
-		jsl_list_init(&all->listings);
-	}
+	all = volumes__new(owner);
 	if (all != NULL && dir != NULL)
 		r = open_disk(all, dir, data_dir);
 	if (r == 0)
@@ -381,6 +413,8 @@ void peer_volumes_start(struct peer_volumes *all, struct jsl_store *store,
 	all->observer =
 		(struct jsl_catalog_observer){.on_complete = on_complete, .arg = all};
 	jsl_catalog_observe(all->catalog, &all->observer);
+	for (size_t i = 0; i < all->by_id.n; i++)
+		log_damage(jsl_order_at(&all->by_id, i));
 	volumes__wake(all);
 }
 
@@ -395,9 +429,14 @@ void peer_volumes_free(struct peer_volumes *all)
 	while (all->by_id.n > 0)
 		free_volume(jsl_order_at(&all->by_id, all->by_id.n - 1));
 	jsl_order_deinit(&all->by_id);
-	if (all->timer != NULL)
-		event_free(all->timer);
-	volume_repositories_deinit(&all->repositories);
+	jsl_list_remove(&all->link);
+	event_free(all->timer);
+	if (volumes_are_replicated(all)) {
+		jsl_store_forget_disk(all->own->store, all->disk.id);
+	} else if (all->repositories != NULL) {
+		volume_repositories_deinit(all->repositories);
+		free(all->repositories);
+	}
 	volume_disk_close(&all->disk);
 	free(all);
 }

@@ -5,7 +5,11 @@
 /*
  * The volumes of a worker (V1 to V7). This connects the arbiter of each volume
  * (lib/app/volumes) to the disk, the runner and the catalog. The host claims a volume for
- * each instance that needs one. Callbacks come from the loop, never from inside a call.
+ * each instance that needs one.
+ *
+ * A struct peer_volumes stands for one disk. The object for the worker's own directory
+ * also passes claims and requests on to those for its open replicated disks. Callbacks
+ * come from the loop, never from inside a call.
  */
 
 #include <jsl/instance.h>
@@ -48,6 +52,8 @@ struct peer_volumes_callbacks {
 	void (*on_note)(void *arg, uint64_t number, const char *text);
 	/** The version @number may start again, after its volume was unusable. */
 	void (*on_reopen)(void *arg, uint64_t number);
+	/** The version @number had an instance under the last owner of its disk. */
+	void (*on_resume)(void *arg, uint64_t number);
 	/** Called after any of these, and whenever a problem may have changed. */
 	void (*on_change)(void *arg);
 };
@@ -64,10 +70,36 @@ void peer_volumes_start(struct peer_volumes *all, struct jsl_store *store,
 /** Call this after the last claim is dropped, and before the runner is freed. */
 void peer_volumes_free(struct peer_volumes *all);
 
+/* ---- replicated disks (O3) ---- */
+
+/** @own (borrowed) is started. Returns NULL without memory. */
+struct peer_volumes *peer_volumes_new_on_disk(struct peer_volumes *own,
+					      const Store__Disk *disk, uint64_t epoch);
+/**
+ * Reads the volumes in @dir. It blocks, and may run in another thread while nothing else
+ * uses @all. Returns 0; -EMEDIUMTYPE: @dir is not this disk, or not empty although the
+ * disk @is_new; -errno.
+ */
+int peer_volumes_load(struct peer_volumes *all, const char *dir, bool is_new);
+/** It blocks too. Returns 0, or -errno if the disk in @dir can no longer be written. */
+int peer_volumes_probe(const char *dir, uint64_t *ret_available_bytes);
+void peer_volumes_set_space(struct peer_volumes *all, uint64_t available_bytes);
+void peer_volumes_open(struct peer_volumes *all);
+/** Pauses or resumes the instances. No step begins or continues meanwhile. */
+void peer_volumes_pause(struct peer_volumes *all, bool is_paused);
+/**
+ * Ends all steps and requests for the reason @why. The caller ends the instances.
+ * @on_closed is called once, when nothing uses the disk any more.
+ */
+void peer_volumes_close(struct peer_volumes *all, const char *why,
+			void (*on_closed)(void *arg), void *arg);
+
 /* ---- instances ---- */
 
-/** Returns false if this worker does not have the volume @id. @all may be NULL. */
-bool peer_volumes_claim(struct peer_volumes *all, uint64_t id, struct peer_claim *c);
+/** Returns false if this worker does not have the volume @id on @disk. @all may be NULL.
+ */
+bool peer_volumes_claim(struct peer_volumes *all, uint64_t disk, uint64_t id,
+			struct peer_claim *c);
 /* The next four do nothing without a claim. */
 void peer_claim_ready(struct peer_claim *c);
 void peer_claim_adopt(struct peer_claim *c, struct jsl_arbiter_revision revision);

@@ -13,13 +13,15 @@
 #include "app/peer/volumes/repository.h"
 #include "app/peer/volumes/volumes.h"
 #include "app/store/model/copies.h"
+#include "app/store/model/disks.h"
 #include "app/store/model/order.h"
 #include "app/volumes/planner.h"
 #include "base/clock.h"
 #include "functions.pb-c.h"
 
-#define VOLUME_MB	   (UINT64_C(1) << 20)
-#define VOLUME_REPLY(code) FUNCTIONS__VOLUME_REPLY__CODE__##code
+#define VOLUME_MB			(UINT64_C(1) << 20)
+#define VOLUME_OTHER_DISK_RESERVE_BYTES (64 * VOLUME_MB) /* where no journal is */
+#define VOLUME_REPLY(code)		FUNCTIONS__VOLUME_REPLY__CODE__##code
 #define VOLUME_NO_ROOM                                                               \
 	"the worker has no room for another copy of the volume, and must keep the "  \
 	"earlier data until a snapshot has it; repair the repository, or free some " \
@@ -113,6 +115,7 @@ struct peer_volume {
 	Store__Volume *record; /* NULL if the file is damaged and the catalog has none */
 	struct jsl_arbiter_state state;
 	uint64_t discarded_ms, replaced_ms;
+	bool is_running; /* only on a replicated disk: it has an instance */
 	bool exists;
 	int damage; /* 0, or why the files are unusable; then they are never written */
 
@@ -122,6 +125,7 @@ struct peer_volume {
 	bool is_unclaimed;		     /* or that no record matches it */
 	bool was_unclaimed;		     /* and it has not been usable since */
 
+	struct volume_pins pins; /* they belong to the writer's thread while it runs */
 	struct volume_writer writer;
 	struct volume_task task;
 	struct volume_request request;
@@ -130,6 +134,7 @@ struct peer_volume {
 	char faults[VOLUME_FAULTS][PEER_VOLUME_TEXT_MAX * 3 / 4]; /* "": none */
 	unsigned n_locked; /* steps of the upkeep in a row that have met a foreign lock */
 	struct volume_move move;
+	bool resumes; /* it was running when it was loaded, and has not been open yet */
 	bool awaits_lock, has_outlived_tasks;
 	uint64_t pause_end_us; /* UINT64_MAX: no instance is paused */
 
@@ -151,6 +156,17 @@ struct peer_volumes {
 	const struct peer_volumes_callbacks *callbacks;
 	void *arg;
 
+	struct peer_volumes *own; /* of the worker's own directory; perhaps itself */
+	struct jsl_list link; /* in a ring of that one and the open replicated disks */
+
+	/* Only for a replicated disk. */
+	uint64_t epoch;
+	char name[JSL_DISK_NAME_MAX + 1];
+	uint64_t available_bytes; /* at its last probe */
+	bool is_paused, is_closed;
+	void (*on_closed)(void *arg); /* set once it is closing */
+	void *closed_arg;
+
 	struct volume_disk disk;
 	uint64_t reserve_bytes; /* that stay free on it */
 	uint64_t history;	/* of the last complete catalog */
@@ -158,7 +174,7 @@ struct peer_volumes {
 	struct jsl_threads *threads; /* NULL until the first write */
 	struct event *timer;
 
-	struct volume_repositories repositories;
+	struct volume_repositories *repositories; /* they belong to `own` */
 	uint64_t repository_reserve_bytes;
 	uint64_t searched_us;		   /* for restic */
 	uint64_t n_turns;		   /* steps that have run restic */
@@ -186,6 +202,18 @@ static inline bool volume_is_arriving(const struct peer_volume *v)
 {
 	return v->record != NULL && v->record->move != NULL &&
 	       v->record->move->target->generation == v->record->generation;
+}
+
+static inline bool volumes_are_replicated(const struct peer_volumes *all)
+{
+	return all->own != all;
+}
+
+static inline const Store__DiskVolumes *volumes__records(const struct peer_volumes *all)
+{
+	return volumes_are_replicated(all)
+		       ? jsl_catalog_disk_volumes(all->catalog, all->disk.id, all->epoch)
+		       : jsl_catalog_volumes(all->catalog);
 }
 
 static inline uint64_t volume_now_ms(void)
@@ -263,6 +291,19 @@ void volumes__refuse(const struct peer_volumes *all, uint64_t id,
 void volume__send_archive(struct peer_volume *v, struct jsl_stream *archive);
 void volume__end_request(struct peer_volume *v, const struct jsl_planner_action *end);
 
+/* replicated.c */
+/** Continues a walk over the open disks that begins with `own`. NULL ends it. */
+struct peer_volumes *volumes__next(const struct peer_volumes *all);
+/** The volume @id on the replicated @disk, or else in @own (or NULL); or NULL. */
+struct peer_volume *volumes__get(const struct peer_volumes *own, uint64_t disk,
+				 uint64_t id);
+/** The directory @id with @generation on any disk, or else the most current one; or NULL.
+ */
+struct peer_volume *volumes__find(const struct peer_volumes *own, uint64_t id,
+				  uint64_t generation);
+/** Calls on_closed if nothing uses the disk any more. */
+void volumes__finish_closing(struct peer_volumes *all);
+
 /* report.c */
 /** The word for a step that sets data aside (static), or NULL for NONE. */
 char *volume__cause_str(enum jsl_step_kind cause);
@@ -320,6 +361,12 @@ void volume__forget_size(struct peer_volume *v, uint32_t dir);
 /** Begin a measurement that is due. Returns when to call this again. */
 uint64_t volumes__measure(struct peer_volumes *all, uint64_t now_us);
 void volume__stop_measuring(struct peer_volume *v);
+
+/* volumes.c */
+/** Returns an object without a disk, or NULL without memory. */
+struct peer_volumes *volumes__new(struct daemon_node *owner);
+/** Reads the volumes on the disk. It blocks, and touches nothing but @all. */
+int volumes__load(struct peer_volumes *all);
 
 /* writer.c */
 /** Let the next write have the present members of @v. */

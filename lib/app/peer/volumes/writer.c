@@ -45,12 +45,17 @@ static bool run(struct jsl_task *task)
 	w->result = w->syncs ? sync_data(disk, v->id) : 0;
 	if (w->result < 0)
 		return false;
-	if (w->bytes == NULL)
+	if (w->bytes == NULL) {
+		volume_unpin_dirs(&v->pins);
 		w->result = volume_remove(disk, v->id);
-	else if (v->exists)
+		return false;
+	}
+	if (v->exists)
 		w->result = volume_save(disk, v->id, w->bytes);
 	else
 		w->result = volume_create(disk, v->id, w->bytes, v->all->runner);
+	if (w->result == 0)
+		w->result = volume_pin_dirs(disk, v->id, &v->pins);
 	return false;
 }
 
