@@ -245,6 +245,27 @@ START_TEST(refuses_a_repository_that_a_comment_cuts)
 }
 END_TEST
 
+START_TEST(reads_the_drivers_of_disks)
+{
+	struct jsl_conf *conf = load(PEER "disk-driver drbd { program = /opt/drbd }\n"
+					  "disk-driver ebs-2 { program = /opt/ebs }\n"
+					  "volumes { default-disk = safe }");
+
+	ck_assert_uint_eq(conf->n_drivers, 2);
+	ck_assert_str_eq(conf->drivers[0].program, "/opt/drbd");
+	ck_assert_str_eq(conf->drivers[1].name, "ebs-2");
+	ck_assert_str_eq(conf->drivers[1].program, "/opt/ebs");
+	ck_assert_str_eq(conf->volumes.default_disk, "safe");
+	jsl_conf_free(conf);
+	refuse(PEER "disk-driver { program = /a }", 2, "needs a name such as");
+	refuse(PEER "disk-driver ../a { program = /a }", 2, "needs a name such as");
+	refuse(PEER "disk-driver a { }", 2, "has no program");
+	refuse(PEER "disk-driver a { program = bin/a }", 2, "absolute path");
+	refuse(VOLUMES("default-disk = Safe"), 3, "the name of a disk");
+	refuse(VOLUMES("default-disk = none"), 3, "the name of a disk");
+}
+END_TEST
+
 #define ORIGIN(text) PEER "gateway 2 {\n origins = {\"http://a:81\", \"" text "\"} }"
 
 START_TEST(refuses_origins_that_no_browser_sends)
@@ -635,9 +656,9 @@ SUITE_MAIN("conf", every_key_has_a_default, a_chosen_lease_grows_only_with_a_cho
 	   reads_every_section, reads_lists, refuses_bad_lists,
 	   reads_the_destinations_of_functions, refuses_domains_that_are_no_names,
 	   refuses_proxies_that_are_no_networks, refuses_a_repository_that_a_comment_cuts,
-	   refuses_origins_that_no_browser_sends, refuses_what_could_be_meant_otherwise,
-	   takes_the_text_files_of_windows, takes_utf_16,
-	   names_the_character_that_is_out_of_place, refuses_unknown_names,
+	   reads_the_drivers_of_disks, refuses_origins_that_no_browser_sends,
+	   refuses_what_could_be_meant_otherwise, takes_the_text_files_of_windows,
+	   takes_utf_16, names_the_character_that_is_out_of_place, refuses_unknown_names,
 	   refuses_bad_values, refuses_bad_nodes, loopback_is_of_each_machine,
 	   refuses_to_be_open_by_accident, refuses_what_is_no_file, picks_a_node_by_id,
 	   explicit_limits_of_the_runner_hold_for_applications,

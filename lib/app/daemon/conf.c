@@ -14,6 +14,7 @@
 #include <strings.h>
 
 #include "app/daemon/conf_int.h"
+#include "app/store/model/disks.h"
 #include "base/cleanup.h"
 #include "base/util.h"
 
@@ -87,6 +88,24 @@ static int add_jdk(struct jsl_conf *conf, const struct jsl_conf__item *item,
 	return list[conf->runner.n_jdks++].name != NULL ? 0 : -ENOMEM;
 }
 
+static int add_driver(struct jsl_conf *conf, const struct jsl_conf__item *item,
+		      struct jsl_conf__error *err)
+{
+	struct jsl_conf_driver *list;
+
+	if (!jsl_disk_is_name(item->text))
+		return jsl_conf__fail(
+			err, item->line,
+			"section 'disk-driver' needs a name such as drbd: a "
+			"lower-case letter, and up to 31 more of a-z, 0-9, _ and -");
+	list = reallocarray(conf->drivers, conf->n_drivers + 1, sizeof(*list));
+	if (list == NULL)
+		return -ENOMEM;
+	conf->drivers = list;
+	list[conf->n_drivers] = (struct jsl_conf_driver){.name = strdup(item->text)};
+	return list[conf->n_drivers++].name != NULL ? 0 : -ENOMEM;
+}
+
 /* Append a name to the list in @text, as far as it fits. */
 static void list_name(char *text, size_t size, const char *name)
 {
@@ -130,6 +149,8 @@ static int take_section(struct jsl_conf *conf, const struct jsl_conf__item *item
 
 	if (s == NULL)
 		return refuse_section(item, parent, err);
+	if (strcmp(s->name, "disk-driver") == 0)
+		return add_driver(conf, item, err);
 	if (s->titled && *item->text == '\0')
 		return jsl_conf__fail(err, item->line,
 				      "section '%s' needs a name, as in '%s 1 {'",
@@ -147,7 +168,7 @@ static int take_section(struct jsl_conf *conf, const struct jsl_conf__item *item
 	return 0;
 }
 
-/* The object that the keys of @s belong to: of peers, gateways and jdks the last one,
+/* The object that the keys of @s belong to: of a titled section the last one,
  * because the keys follow their section. */
 static void *object_of(struct jsl_conf *conf, const struct jsl_conf__section *s)
 {
@@ -157,6 +178,8 @@ static void *object_of(struct jsl_conf *conf, const struct jsl_conf__section *s)
 		return &conf->peers[conf->n_peers - 1];
 	if (strcmp(s->name, "gateway") == 0)
 		return &conf->gateways[conf->n_gateways - 1];
+	if (strcmp(s->name, "disk-driver") == 0)
+		return &conf->drivers[conf->n_drivers - 1];
 	return conf;
 }
 
@@ -416,6 +439,22 @@ static int check_jdks(const struct jsl_conf *conf, const struct jsl_conf__items 
 	return 0;
 }
 
+static int check_drivers(const struct jsl_conf *conf, const struct jsl_conf__items *items,
+			 struct jsl_conf__error *err)
+{
+	for (size_t i = 0; i < conf->n_drivers; i++) {
+		const char *name = conf->drivers[i].name;
+		size_t at = jsl_conf__find(items, JSL_CONF__ROOT, "disk-driver", name);
+
+		if (conf->drivers[i].program == NULL)
+			return jsl_conf__fail(
+				err, items->list[at].line,
+				"disk-driver '%s' has no program: add program = \"PATH\"",
+				name);
+	}
+	return 0;
+}
+
 static int check_election(struct jsl_conf *conf, const struct jsl_conf__items *items,
 			  struct jsl_conf__error *err)
 {
@@ -545,7 +584,8 @@ static int check(struct jsl_conf *conf, const struct jsl_conf__items *items,
 			"probe-interval-ms, which is %llu",
 			(unsigned long long)conf->gossip.probe_timeout_ms,
 			(unsigned long long)conf->gossip.probe_interval_ms);
-	if (check_jdks(conf, items, err) < 0 || check_volumes(conf, items, err) < 0)
+	if (check_jdks(conf, items, err) < 0 || check_volumes(conf, items, err) < 0 ||
+	    check_drivers(conf, items, err) < 0)
 		return -EINVAL;
 	return check_applications(conf, items, err);
 }
@@ -714,6 +754,12 @@ void jsl_conf_free(struct jsl_conf *conf)
 	free(conf->volumes.environment_file);
 	free(conf->volumes.credentials_dir);
 	free(conf->volumes.restic);
+	free(conf->volumes.default_disk);
+	for (size_t i = 0; i < conf->n_drivers; i++) {
+		free(conf->drivers[i].name);
+		free(conf->drivers[i].program);
+	}
+	free(conf->drivers);
 	free(conf->cluster.name);
 	free(conf->cluster.secret_file);
 	free(conf->cluster.join.items);

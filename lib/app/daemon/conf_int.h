@@ -112,7 +112,7 @@ struct jsl_conf__word {
 struct jsl_conf__key {
 	const char *name;
 	enum jsl_conf__kind kind;
-	size_t offset; /* into struct jsl_conf, _node or _jdk */
+	size_t offset; /* into struct jsl_conf, _node, _jdk or _driver */
 	uint64_t min, max;
 	uint64_t value;			    /* the default of a number or word */
 	const char *text;		    /* the default of a string; NULL: none */

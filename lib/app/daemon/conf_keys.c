@@ -16,6 +16,7 @@
 #include "app/daemon/conf_int.h"
 #include "app/http/call.h"
 #include "app/http/proxy.h"
+#include "app/store/model/disks.h"
 #include "base/util.h"
 #include "spec/destination.h"
 
@@ -88,6 +89,19 @@ static const struct jsl_conf__word cgroup_words[] = {
 
 static const char *check_member(const char *text);
 
+static const char *check_absolute(const char *text)
+{
+	return text[0] == '/' ? NULL : "must be an absolute path";
+}
+
+static const char *check_disk(const char *text)
+{
+	if (jsl_disk_is_name(text) && strcmp(text, "none") != 0)
+		return NULL;
+	return "must be the name of a disk, as jsl-client disks lists it, "
+	       "or " JSL_DISK_LOCAL;
+}
+
 #define OBJ struct jsl_conf_node
 static const struct jsl_conf__key peer_keys[] = {
 	HOST("address"),
@@ -116,6 +130,13 @@ static const struct jsl_conf__key gateway_keys[] = {
 	     jsl_http_check_forwarded),
 	BOOL("certificates-need-hosting", certificates_need_hosting, 0),
 	TEXT("functions-domain", functions_domain, NAME_BYTES, jsl_http_check_domain),
+	{0},
+};
+#undef OBJ
+
+#define OBJ struct jsl_conf_driver
+static const struct jsl_conf__key driver_keys[] = {
+	TEXT("program", program, PATH_BYTES, check_absolute),
 	{0},
 };
 #undef OBJ
@@ -254,7 +275,7 @@ static const struct jsl_conf__key volumes_keys[] = {
 	U64("snapshot-interval-ms", volumes.snapshot_interval_ms, 1000, 30 * DAY_MS,
 	    3600000),
 	U64("repository-timeout-ms", volumes.repository_timeout_ms, 1000, DAY_MS, 120000),
-	STR("default-disk", volumes.default_disk, 32, NULL),
+	TEXT("default-disk", volumes.default_disk, JSL_DISK_NAME_MAX, check_disk),
 	U64("takeover-ms", volumes.takeover_ms, 500, 3600000, 5000),
 	U64("driver-timeout-ms", volumes.driver_timeout_ms, 1000, DAY_MS, 120000),
 	{0},
@@ -267,13 +288,21 @@ static const struct jsl_conf__key cache_keys[] = {
 #undef OBJ
 
 const struct jsl_conf__section jsl_conf__sections[] = {
-	{"cluster", false, cluster_keys}, {"peer", true, peer_keys},
-	{"gateway", true, gateway_keys},  {"election", false, election_keys},
-	{"gossip", false, gossip_keys},	  {"queue", false, queue_keys},
-	{"runner", false, runner_keys},	  {"gateway-limits", false, limits_keys},
-	{"log", false, log_keys},	  {"cache", false, cache_keys},
-	{"jobs", false, jobs_keys},	  {"functions", false, functions_keys},
-	{"volumes", false, volumes_keys}, {0},
+	{"cluster", false, cluster_keys},
+	{"peer", true, peer_keys},
+	{"gateway", true, gateway_keys},
+	{"election", false, election_keys},
+	{"gossip", false, gossip_keys},
+	{"queue", false, queue_keys},
+	{"runner", false, runner_keys},
+	{"gateway-limits", false, limits_keys},
+	{"log", false, log_keys},
+	{"cache", false, cache_keys},
+	{"jobs", false, jobs_keys},
+	{"functions", false, functions_keys},
+	{"volumes", false, volumes_keys},
+	{"disk-driver", true, driver_keys},
+	{0},
 };
 
 const struct jsl_conf__section jsl_conf__jdk = {"jdk", true, jdk_keys};

@@ -179,7 +179,10 @@ static int add_setting(void *arg, const char *setting)
 		return 0;
 	if (c->shared->n_settings == SHARED_ITEMS_MAX)
 		return -EFBIG;
-	copy = jsl_format("%.*s%s", (int)strcspn(setting, " ."), setting, key);
+	if (strncmp(setting, "gateway ", strlen("gateway ")) == 0)
+		copy = jsl_format("gateway%s", key); /* each machine has its own ID */
+	else
+		copy = strdup(setting);
 	if (copy == NULL)
 		return -ENOMEM;
 	c->shared->settings[c->shared->n_settings++] = copy;
