@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "../lib/suite.h"
+#include "app/gateway/admin/disks.h"
 #include "app/gateway/admin/machines.h"
 #include "app/gateway/functions/captures.h"
 #include "app/gateway/functions/command.h"
@@ -292,6 +293,8 @@ START_TEST(has_the_fields_of_bodies)
 		     component("schemas", "ResizeVolumeRequest"));
 	check_object(jsl_fields_adopt_volume, component("schemas", "AdoptVolumeRequest"));
 	check_object(jsl_fields_move_volume, component("schemas", "MoveVolumeRequest"));
+	check_object(jsl_fields_move_disk, component("schemas", "MoveDiskRequest"));
+	check_object(jsl_fields_resize_disk, component("schemas", "ResizeDiskRequest"));
 	check_object(jsl_fields_take_snapshot, component("schemas", "SnapshotRequest"));
 	check_object(jsl_fields_restore_volume,
 		     component("schemas", "RestoreVolumeRequest"));
@@ -377,6 +380,7 @@ START_TEST(has_the_queries)
 	check_query(jsl_fields_rollout, operation("get", "/functions/{name}/rollout"));
 	check_query(jsl_fields_export, operation("get", "/volumes/{name}/export"));
 	check_query(jsl_fields_snapshots, operation("get", "/volumes/{name}/snapshots"));
+	check_query(jsl_fields_delete_disk, operation("delete", "/disks/{name}"));
 	check_query(jsl_fields_remove_machine, operation("delete", "/machines/{id}"));
 	json_decref(document);
 }

@@ -15,6 +15,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/admin/about.c %D%/admin/about.h \
 	%D%/admin/backup.c %D%/admin/backup.h \
 	%D%/admin/cluster_info.c %D%/admin/cluster_info.h \
+	%D%/admin/disks.c %D%/admin/disks.h \
 	%D%/admin/health.c %D%/admin/health.h \
 	%D%/admin/history.c %D%/admin/history.h \
 	%D%/admin/keys.c %D%/admin/keys.h \
@@ -104,6 +105,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/piston/piston.c %D%/piston/piston.h \
 	%D%/piston/render.c %D%/piston/render.h \
 	%D%/piston/semver.c %D%/piston/semver.h \
+	%D%/render/disk.c %D%/render/disk.h \
 	%D%/render/dump.c %D%/render/dump.h \
 	%D%/render/fields.c %D%/render/fields.h \
 	%D%/render/json.c %D%/render/json.h \

@@ -12,6 +12,7 @@
 #include "app/gateway/admin/about.h"
 #include "app/gateway/admin/backup.h"
 #include "app/gateway/admin/cluster_info.h"
+#include "app/gateway/admin/disks.h"
 #include "app/gateway/admin/health.h"
 #include "app/gateway/admin/history.h"
 #include "app/gateway/admin/keys.h"
@@ -126,6 +127,14 @@ const struct jsl_route jsl_routes[] = {
 	 .api = jsl_api_restore_volume, .needs_deployer = true},
 	{JSL_HTTP_POST, "/volumes/{name}/move", JSL_HTTP_KEYS,
 	 .api = jsl_api_move_volume},
+	{JSL_HTTP_GET, "/disks", JSL_HTTP_ADMINS, .api = jsl_api_disks},
+	{JSL_HTTP_GET, "/disks/{name}", JSL_HTTP_ADMINS, .api = jsl_api_disk},
+	{JSL_HTTP_PUT, "/disks/{name}", JSL_HTTP_ADMINS, .api = jsl_api_create_disk},
+	{JSL_HTTP_PATCH, "/disks/{name}", JSL_HTTP_ADMINS, .api = jsl_api_resize_disk},
+	{JSL_HTTP_DELETE, "/disks/{name}", JSL_HTTP_ADMINS, .api = jsl_api_delete_disk},
+	{JSL_HTTP_POST, "/disks/{name}/adopt", JSL_HTTP_ADMINS,
+	 .api = jsl_api_adopt_disk},
+	{JSL_HTTP_POST, "/disks/{name}/move", JSL_HTTP_ADMINS, .api = jsl_api_move_disk},
 	{JSL_HTTP_POST, "/grade-sheet", JSL_HTTP_KEYS, .api = jsl_api_grade_sheet},
 	{JSL_HTTP_GET, "/known-host", JSL_HTTP_PUBLIC, .api = jsl_api_known_host,
 	 .looks_up = true},

@@ -37,7 +37,7 @@ struct jsl_http_req;
 
 #define JSL_HTTP_HEAD_MIN    16384 /* the lowest head_max, and its default */
 #define JSL_HTTP_HEAD_MAX    65536 /* the highest head_max */
-#define JSL_HTTP_ROUTES_MAX  96
+#define JSL_HTTP_ROUTES_MAX  128
 #define JSL_HTTP_ORIGINS_MAX 64
 #define JSL_HTTP_KEY_LEN     JSL_LEDGER_KEY_LEN
 #define JSL_HTTP_TOKENS_MAX  4

@@ -70,6 +70,8 @@ class Examples(unittest.TestCase):
                 self.assertEqual(answer.status, 409, answer)  # captures.py has an instance
             elif path.startswith("/volumes/"):
                 self.assertEqual(answer.status, 404, answer)  # volume_routes.py has a volume
+            elif path.startswith("/disks/"):
+                self.assertIn(answer.status, (200, 202, 204, 409), answer)  # see ../disks
             else:
                 self.assertLess(answer.status, 300, (method, path, answer))
             if (method, path) == ("POST", "/jobs"):

@@ -26,6 +26,7 @@
 /* A change whose outcome is not known yet. All zero: the outcome has arrived. */
 struct audit {
 	const char *subject, *verb;
+	bool keeps_verb; /* although it has fields, it creates nothing */
 	char client[JSL_GATEWAY__CLIENT_MAX];
 	char *fields; /* of a key, or the settings of a function, as JSON (owned); or NULL
 		       */
@@ -108,7 +109,7 @@ static void on_reply(struct jsl_exchange *x, const Store__RpcReply *reply)
 	jsl_exchange_fn fn = a->on_reply;
 	const char *verb = a->verb;
 	const char *qualifier = x->qualifier.alias;
-	bool may_create = a->fields != NULL && strcmp(a->subject, "volume") != 0;
+	bool may_create = a->fields != NULL && !a->keeps_verb;
 	char number[JSL_DECIMAL_MAX];
 
 	if (reply->n_functions > 0) {
@@ -162,6 +163,7 @@ static char *settings_of(ProtobufCBinaryData packed)
 	settings.volume = request->volume;
 	settings.has_volume_mb = request->has_volume_mb;
 	settings.volume_mb = request->volume_mb;
+	settings.volume_disk = request->volume_disk;
 	settings.has_force = settings.force = request->force;
 	settings.owner = request->owner;
 	fields = jsl_fields_json(jsl_fields_request, &settings.base);
@@ -173,7 +175,7 @@ static char *settings_of(ProtobufCBinaryData packed)
 
 static struct audit describe_volume(const Store__RpcRequest *q)
 {
-	struct audit a = {.subject = "volume", .verb = "deleted"};
+	struct audit a = {.subject = "volume", .verb = "deleted", .keeps_verb = true};
 	json_auto_t *fields = NULL;
 
 	if (q->kind == JSL_STORE_RPC(RESIZE_VOLUME)) {
@@ -183,6 +185,9 @@ static struct audit describe_volume(const Store__RpcRequest *q)
 		a.verb = q->accept_loss ? "adopted in place of the current data"
 					: "adopted";
 		fields = json_pack("{s:s?}", "owner", q->key_name);
+	} else if (q->volume_disk != NULL) {
+		a.verb = "sent to a disk";
+		fields = json_pack("{s:s}", "volume_disk", q->volume_disk);
 	} else if (q->kind == JSL_STORE_RPC(MOVE_VOLUME)) {
 		a.verb = "sent to another worker";
 		fields = json_pack("{s:o}", "worker", jsl_json_integer(q->worker));
@@ -208,6 +213,33 @@ static struct audit describe_machine(const Store__RpcRequest *q)
 	return (struct audit){
 		.subject = "machine",
 		.verb = q->kind == JSL_STORE_RPC(DRAIN_MACHINE) ? "drained" : "resumed"};
+}
+
+/* The options are left out, because a driver may take a credential as one. */
+static struct audit describe_disk(const Store__RpcRequest *q)
+{
+	struct audit a = {.subject = "disk",
+			  .verb = q->accept_loss ? "forgotten" : "deleted",
+			  .keeps_verb = q->kind != JSL_STORE_RPC(CREATE_DISK)};
+	json_auto_t *fields = NULL;
+
+	if (q->disk != NULL)
+		fields = json_pack("{s:s,s:o}", "driver", q->disk->driver, "size_gb",
+				   jsl_json_integer(q->disk->size_gb));
+	if (q->kind == JSL_STORE_RPC(CREATE_DISK)) {
+		a.verb = "created or changed";
+	} else if (q->kind == JSL_STORE_RPC(ADOPT_DISK)) {
+		a.verb = "adopted";
+	} else if (q->kind == JSL_STORE_RPC(MOVE_DISK)) {
+		a.verb = "sent to another worker";
+		fields = json_pack("{s:o}", "worker", jsl_json_integer(q->worker));
+	} else if (q->kind == JSL_STORE_RPC(RESIZE_DISK)) {
+		a.verb = "resized";
+		fields = json_pack("{s:o}", "size_gb", jsl_json_integer(q->size_gb));
+	}
+	if (fields != NULL)
+		a.fields = json_dumps(fields, JSL_JSON_FLAGS);
+	return a;
 }
 
 static struct audit describe(const Store__RpcRequest *q)
@@ -247,6 +279,11 @@ static struct audit describe(const Store__RpcRequest *q)
 	case JSL_STORE_RPC(DRAIN_MACHINE):
 	case JSL_STORE_RPC(RESUME_MACHINE):
 	case JSL_STORE_RPC(REMOVE_MACHINE): return describe_machine(q);
+	case JSL_STORE_RPC(CREATE_DISK):
+	case JSL_STORE_RPC(ADOPT_DISK):
+	case JSL_STORE_RPC(MOVE_DISK):
+	case JSL_STORE_RPC(RESIZE_DISK):
+	case JSL_STORE_RPC(DELETE_DISK): return describe_disk(q);
 	case JSL_STORE_RPC(DELETE_KEY):
 		return (struct audit){.subject = "key", .verb = "deleted"};
 	case JSL_STORE_RPC(NEW_SECRET):

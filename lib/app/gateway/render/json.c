@@ -75,6 +75,15 @@ json_t *jsl_json_text(const char *text)
 	return jsl_json_bytes((struct jsl_bytes){text, text != NULL ? strlen(text) : 0});
 }
 
+json_t *jsl_json_texts(char *const *texts, size_t n)
+{
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		jsl_json_append(&array, jsl_json_text(texts[i]));
+	return array;
+}
+
 json_t *jsl_json_base64(struct jsl_bytes bytes)
 {
 	jsl_autofree char *text = malloc(bytes.len / 3 * 4 + 5);

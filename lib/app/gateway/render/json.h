@@ -21,6 +21,9 @@ json_t *jsl_json_integer(uint64_t n);
 json_t *jsl_json_bytes(struct jsl_bytes b);
 json_t *jsl_json_text(const char *text);
 
+/** An array of such strings. */
+json_t *jsl_json_texts(char *const *texts, size_t n);
+
 json_t *jsl_json_base64(struct jsl_bytes bytes);
 
 /** Sets @key to @bytes as text. If they are not UTF-8, KEY_base64 has them exactly. */

@@ -65,15 +65,14 @@ static json_t *render(const Store__MachineView *v, const struct jsl_node_info *i
 {
 	const char *address =
 		v->report != NULL ? v->report->address : v->machine->address;
-	json_t *volumes = json_array(), *o;
+	json_t *volumes = jsl_json_texts(v->volumes, v->n_volumes), *o;
 
-	for (size_t i = 0; i < v->n_volumes; i++)
-		jsl_json_append(&volumes, jsl_json_text(v->volumes[i]));
 	o = json_pack("{s:o,s:s,s:b,s:o,s:s?,s:s?,s:o}", "id",
 		      jsl_json_integer(v->machine->id), "state", state_of(v), "up",
 		      v->is_up, "roles", roles_of(v, has_gateway(address, infos, n)),
 		      "address", address, "version",
 		      v->report != NULL ? v->report->version : NULL, "volumes", volumes);
+	jsl_json_set(&o, "disks", jsl_json_texts(v->disks, v->n_disks));
 	if (v->load != NULL) {
 		jsl_json_set(&o, "memory_mb", jsl_json_integer(v->load->memory_mb));
 		jsl_json_set(&o, "used_mb", jsl_json_integer(v->load->used_mb));
@@ -95,7 +94,7 @@ json_t *jsl_render_machines(const Store__RpcReply *reply,
 		const Store__MachineView *v = reply->machines[i];
 
 		if (v->machine->state != JSL_MACHINE_STATE(REMOVED) || v->is_up ||
-		    v->n_volumes > 0 || reply->n_machines == 1)
+		    v->n_volumes > 0 || v->n_disks > 0 || reply->n_machines == 1)
 			jsl_json_append(&array, render(v, infos, n));
 	}
 	return array;

@@ -243,15 +243,6 @@ json_t *jsl_render_aliases(const Store__FunctionView *view)
 	return o;
 }
 
-static json_t *texts_json(char *const *texts, size_t n)
-{
-	json_t *array = json_array();
-
-	for (size_t i = 0; i < n; i++)
-		jsl_json_append(&array, jsl_json_text(texts[i]));
-	return array;
-}
-
 static json_t *problems_json(const Store__FunctionView *view)
 {
 	json_t *array = json_array();
@@ -315,7 +306,7 @@ json_t *jsl_render_function(const Store__FunctionView *view)
 	jsl_json_set(&o, "aliases", jsl_render_aliases(view));
 	if (view->domains != NULL)
 		jsl_json_set(&o, "domains",
-			     texts_json(view->domains->of, view->domains->n_of));
+			     jsl_json_texts(view->domains->of, view->domains->n_of));
 	if (view->has_archive)
 		jsl_json_set(&o, "archive", jsl_fields_sha256_json(view->archive));
 	if (view->has_next_run)
@@ -351,13 +342,13 @@ void jsl_render_grants(json_t **o, const Store__FunctionView *view)
 
 	if (!view->has_code_bytes) /* the view is for another client */
 		return;
-	jsl_json_set(o, "env", texts_json(view->env, view->n_env));
+	jsl_json_set(o, "env", jsl_json_texts(view->env, view->n_env));
 	jsl_json_set(o, "network",
-		     network != NULL ? texts_json(network->of, network->n_of)
+		     network != NULL ? jsl_json_texts(network->of, network->n_of)
 				     : json_array());
 	if (view->services != NULL)
 		jsl_json_set(o, "services",
-			     texts_json(view->services->of, view->services->n_of));
+			     jsl_json_texts(view->services->of, view->services->n_of));
 	if (view->volume != NULL)
 		jsl_render_volume_of_function(o, view->volume);
 }

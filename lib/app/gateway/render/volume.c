@@ -85,16 +85,18 @@ static void add_snapshots(json_t **o, const Store__VolumeUsage *usage)
 			     jsl_json_integer(usage->progress_total));
 }
 
-static void add_move(json_t **o, const Store__Volume *v)
+static void add_move(json_t **o, const Store__VolumeView *view)
 {
+	const Store__Volume *v = view->volume;
 	const char *phase = jsl_volume_is_stopped(v) ? "finishing" : "copying";
 
 	if (v->move != NULL)
 		jsl_json_set(o, "move",
-			     json_pack("{s:o,s:s?,s:s*}", "worker",
+			     json_pack("{s:o,s:s?,s:s*,s:s*}", "worker",
 				       jsl_json_integer(v->move->worker), "snapshot",
 				       v->move->snapshot, "phase",
-				       v->move->has_phase ? phase : NULL));
+				       v->move->has_phase ? phase : NULL, "disk",
+				       view->target_disk));
 	set_text(o, "move_problem", v->move_problem);
 }
 
@@ -154,12 +156,13 @@ json_t *jsl_render_volume(const Store__VolumeView *view)
 	jsl_json_set(&o, "path", jsl_json_text(v->path));
 	jsl_json_set(&o, "volume_mb", jsl_json_integer(v->size_mb));
 	jsl_json_set(&o, "worker", jsl_json_integer(v->worker));
+	set_text(&o, "disk", view->disk);
 	jsl_json_set(&o, "created", jsl_render_time(v->created));
 	jsl_json_set(&o, "state", jsl_json_text(state_of(view)));
 	jsl_json_set(&o, "deployed", json_boolean(view->is_deployed));
 	if (v->has_password_hash)
 		jsl_json_set(&o, "has_password", json_true());
-	add_move(&o, v);
+	add_move(&o, view);
 	if (view->usage == NULL)
 		return o;
 	add_usage(&o, view->usage);
@@ -176,5 +179,6 @@ void jsl_render_volume_of_function(json_t **o, const Store__VolumeView *view)
 {
 	jsl_json_set(o, "volume", jsl_json_text(view->volume->path));
 	jsl_json_set(o, "volume_mb", jsl_json_integer(view->volume->size_mb));
+	set_text(o, "volume_disk", view->disk);
 	jsl_json_set(o, "volume_status", jsl_render_volume(view));
 }

@@ -8,6 +8,7 @@
 #include "app/gateway/core/audit.h"
 #include "app/gateway/render/volume.h"
 #include "app/gateway/volumes/volumes.h"
+#include "app/store/model/disks.h"
 
 const struct jsl_field jsl_fields_resize_volume[] = {
 	{"volume_mb", .kind = JSL_FIELD_NUMBER, .required = true, .min = 1,
@@ -24,8 +25,9 @@ const struct jsl_field jsl_fields_adopt_volume[] = {
 };
 
 const struct jsl_field jsl_fields_move_volume[] = {
-	{"worker", .kind = JSL_FIELD_NUMBER, .required = true, .min = 1,
-	 .max = INT64_MAX},
+	{"worker", .kind = JSL_FIELD_NUMBER, .min = 1, .max = INT64_MAX},
+	{"volume_disk", .kind = JSL_FIELD_TEXT, .instead_of = "worker",
+	 .is_ok = jsl_disk_is_name, .rule = "the name of a disk"},
 	{0},
 };
 
@@ -140,11 +142,14 @@ void jsl_api_move_volume(struct jsl_exchange *x, struct jsl_reader *r)
 	struct jsl_bytes body;
 
 	q.kind = JSL_STORE_RPC(MOVE_VOLUME);
-	if (!jsl_exchange_text(x, r, &body))
+	if (!jsl_exchange_text(x, r, &body) ||
+	    (body.len > 0 && !jsl_reader_json(r, jsl_fields_move_volume, &q.base, body)))
 		return;
-	if (body.len == 0)
-		jsl_reader_refuse(r, 400,
-				  "the body must name a worker, as in {\"worker\":2}");
-	else if (jsl_reader_json(r, jsl_fields_move_volume, &q.base, body))
+	if (q.has_worker || q.volume_disk != NULL)
 		jsl_volume_begin_move(x, r, &q);
+	else
+		jsl_reader_refuse(
+			r, 400,
+			"the body must name a worker, as in {\"worker\":2}, or a "
+			"disk, as in {\"volume_disk\":\"safe\"}");
 }
