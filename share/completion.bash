@@ -86,6 +86,7 @@ _jsl_client() {
 	attack,*) mapfile -t COMPREPLY < <(compgen -d -- "$cur") ;;
 	volume,1,*) _jsl_words snapshot snapshots restore forget move export import resize adopt delete ;;
 	backup,0,* | volume,2,*) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
+	disk,1,*) _jsl_words create move resize adopt delete ;;
 	machine,1,*) _jsl_words drain resume remove ;;
 	invite,0,*) _jsl_words list revoke ;;
 	voters,0,*) _jsl_words add remove ;;

@@ -36,6 +36,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/commands/commands.h \
 	%D%/commands/consent.c %D%/commands/consent.h \
 	%D%/commands/deploy.c %D%/commands/deploy.h \
+	%D%/commands/disks.c \
 	%D%/commands/exec.c \
 	%D%/commands/function_logs.c %D%/commands/function_logs.h \
 	%D%/commands/functions.c \
@@ -123,6 +124,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/deployment.c %D%/output/deployment.h \
 	%D%/output/description.c %D%/output/description.h \
 	%D%/output/difference.c %D%/output/difference.h \
+	%D%/output/disk.c %D%/output/disk.h \
 	%D%/output/download.c %D%/output/download.h \
 	%D%/output/junit_xml.c %D%/output/junit_xml.h \
 	%D%/output/live.c %D%/output/live.h \

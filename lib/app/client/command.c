@@ -36,7 +36,7 @@
 #define DEPLOYMENT                                                                     \
 	(PROGRAM | CLIENT_GRADING | CLIENT_CASES | CLIENT_FUNCTION | CLIENT_WAIT |     \
 	 CLIENT_RETRIES | CLIENT_ENV_FILE | CLIENT_APPLICATION_LIMITS | CLIENT_FORCE | \
-	 CLIENT_OWNER | CLIENT_TIME_ZONE)
+	 CLIENT_OWNER | CLIENT_TIME_ZONE | CLIENT_VOLUME_DISK)
 
 enum topic { RUN, DEPLOY, INSPECT, ACCESS, OPERATE };
 
@@ -233,7 +233,7 @@ static const struct command {
 	 .topic = DEPLOY, .summary = "List the persistent volumes",
 	 .example = "volumes --json"},
 	{"volume", client_volume, 1, 3, 0, READS | CLIENT_DATA | CLIENT_YES | CLIENT_OWNER |
-	 CLIENT_IF_CHANGED | CLIENT_ACCEPT_LOSS | CLIENT_WORKER,
+	 CLIENT_IF_CHANGED | CLIENT_ACCEPT_LOSS | CLIENT_WORKER | CLIENT_VOLUME_DISK,
 	 " NAME [ACTION]",
 	 "volume takes a name and an action at most, as in: volume shop export shop.tar.gz",
 	 "Describe the volume of the function NAME, or apply an ACTION to it:\n"
@@ -244,6 +244,7 @@ static const struct command {
 	 "               ID empty starts a lost volume again without data.\n"
 	 "  forget ID    Delete a snapshot. An API key can delete only manual ones.\n"
 	 "  move WORKER  Move the volume to another worker. Calls wait meanwhile.\n"
+	 "               With --volume-disk in place of WORKER, move it to that disk.\n"
 	 "  export FILE  Save the data as a tar archive. A FILE that ends with .tar.gz,\n"
 	 "               .tgz or .tar.zst is compressed, and - is standard output.\n"
 	 "  import FILE  Replace all data with a tar archive, which may be compressed.\n"
@@ -360,19 +361,41 @@ static const struct command {
 	 .example = "mcp --wall-ms 10000"},
 	{"machines", client_machines, 0, 0, 0, READS,
 	 "", "machines takes no arguments; machine ID ACTION changes one",
-	 "List the machines, with their roles, version, memory, functions and volumes.",
+	 "List the machines with their roles, memory, functions, volumes and disks.",
 	 .topic = OPERATE, .summary = "List the machines",
 	 .example = "machines --json"},
 	{"machine", client_machine, 2, 2, 0, CLIENT_RETRY | CLIENT_YES | CLIENT_LOST,
 	 " ID ACTION", "machine takes an ID and an action, as in: machine 2 drain",
 	 "Apply an ACTION to the machine ID, and wait until it is complete:\n"
-	 "  drain   Move its functions, its volumes and the leadership to other machines.\n"
+	 "  drain   Move its functions, volumes, disks and leadership to other machines.\n"
 	 "          It stays drained until you resume it, also after a reboot.\n"
 	 "  resume  Let it take work again. Its former volumes stay where they are.\n"
 	 "  remove  Drain it, and take it out of the cluster for good.\n"
 	 "remove asks first. In a script, it needs --yes.",
 	 .topic = OPERATE, .summary = "Drain, resume or remove a machine",
 	 .example = "machine 2 drain\nmachine 3 remove --lost"},
+	{"disks", client_disks, 0, 0, 0, READS,
+	 "", "disks takes no arguments; disk NAME describes one disk",
+	 "List the replicated disks. When the worker that owns a disk dies, the standby\n"
+	 "takes the disk over, and starts the functions of its volumes.",
+	 .topic = OPERATE, .summary = "List the replicated disks",
+	 .example = "disks --json"},
+	{"disk", client_disk, 1, 3, 0,
+	 READS | CLIENT_DISK | CLIENT_DISK_ID | CLIENT_YES | CLIENT_ACCEPT_LOSS,
+	 " NAME [ACTION]", "disk takes a name and an action at most, as in: disk safe move 2",
+	 "Describe the replicated disk NAME, or apply an ACTION and wait for its outcome:\n"
+	 "  create       Create it with --driver, --size-gb and --option. Print its ID.\n"
+	 "  move WORKER  Hand it over to another worker. Calls wait meanwhile.\n"
+	 "  resize GB    Let it grow.\n"
+	 "  adopt        Use it after a restore of the cluster. This cuts off any other\n"
+	 "               cluster that uses it. A disk that this cluster does not know\n"
+	 "               needs --id and the options of create.\n"
+	 "  delete       Delete a disk without volumes. With --accept-loss, only forget\n"
+	 "               it, and leave its device in the storage.\n"
+	 "adopt and delete ask first. In a script, they need --yes.",
+	 .topic = OPERATE, .summary = "Create, move, resize or delete a replicated disk",
+	 .example = "disk safe create --driver rbd --size-gb 50 --option pool=jsl\n"
+		    "disk safe move 2"},
 	{"invite", client_invite, 0, 2, 0, READS,
 	 " [list | revoke ID]", "must be invite, invite list, or invite revoke ID",
 	 "Print a token with which one new machine can join within an hour, by means of\n"
@@ -472,7 +495,7 @@ static int refuse_option(const struct command *command, const char *option)
 /*
  * init and update refer to the help of deploy for its long list of options. The help of
  * undeploy describes its own meaning of --force, that of volume its own of --owner,
- * and that of health its own of --watch.
+ * that of disk its own of --accept-loss, and that of health its own of --watch.
  */
 static uint64_t described_groups(const struct command *command)
 {
@@ -482,6 +505,8 @@ static uint64_t described_groups(const struct command *command)
 		return command->groups & ~CLIENT_WATCH;
 	if (command->run == client_volume)
 		return command->groups & ~CLIENT_OWNER;
+	if (command->run == client_disk)
+		return command->groups & ~CLIENT_ACCEPT_LOSS;
 	return command->run == client_update ? CLIENT_UPDATE : command->groups;
 }
 

@@ -38,12 +38,12 @@ static int merge_limits(const struct client *c, const char *path, const char *na
 	return 0;
 }
 
-/* --allow-domain none stands for the empty list. No host can have that name. */
-static void expand_none(json_t *domains)
+/* The grant none stands for the empty list. No host or disk can have that name. */
+static void expand_none(json_t *grants)
 {
-	if (json_array_size(domains) == 1 &&
-	    strcmp(json_string_value(json_array_get(domains, 0)), "none") == 0)
-		json_array_clear(domains);
+	if (json_array_size(grants) == 1 &&
+	    strcmp(json_string_value(json_array_get(grants, 0)), "none") == 0)
+		json_array_clear(grants);
 }
 
 /* A grant is a host, or "*.DOMAIN" for all hosts below that domain (S45). */
@@ -121,6 +121,7 @@ int client_key_put(const struct client *c, const char *name, const json_t *field
 	if (limits != NULL && merge_limits(c, path, name, limits) != 0)
 		return CLIENT_EXIT_CLUSTER;
 	expand_none(domains);
+	expand_none(json_object_get(body, "disks"));
 	r = domains != NULL ? confirm_domains(c, name, domains) : 0;
 	if (r != 0)
 		return r;

@@ -141,6 +141,10 @@ static const struct row {
 	 .help = "restore a volume whose worker or disk is lost, or adopt an old copy"},
 	{CLIENT_WORKER, "worker", TEXT, "ID",
 	 .help = "the worker that lists the snapshots, or that gets a lost volume"},
+	{CLIENT_DISK, "driver", TEXT, "NAME", .help = "the driver of the disk, such as rbd"},
+	{CLIENT_DISK, "size-gb", WHOLE, "N", .help = "the size of the disk"},
+	{CLIENT_DISK, "option", TEXTS, "KEY=VALUE", .help = "an option of the driver"},
+	{CLIENT_DISK_ID, "id", TEXT, "ID", .help = "the ID that create has printed"},
 	{CLIENT_QUOTA, "new-secret", FLAG,
 	 .help = "replace only the key's secret"},
 	{CLIENT_CLASS | CLIENT_RESULTS, "from", BYTES, "FILE",
@@ -468,19 +472,29 @@ static int take(struct client_line *line, const struct row *row)
 	return CLIENT_EXIT_USAGE;
 }
 
-/* Scripts may rely on "key --run N", which is an abbreviation of --running. */
-static int expand_run(struct client_line *line)
+/* Takes the option @name as an abbreviation of @meant. */
+static int expand(struct client_line *line, const char *name, const char *meant)
 {
-	json_auto_t *value = json_incref(client_option(line, "run"));
+	json_auto_t *value = json_incref(client_option(line, name));
 	const struct row *row = rows;
 
-	if (value == NULL || !client_command_is(line, "key"))
+	if (value == NULL)
 		return 0;
-	while (strcmp(row->name, "running") != 0)
+	while (strcmp(row->name, meant) != 0)
 		row++;
-	json_object_del(line->options, "run");
+	json_object_del(line->options, name);
 	optarg = (char *)json_string_value(value);
 	return take(line, row);
+}
+
+/* Scripts may rely on abbreviations that have become the options of other commands. */
+static int expand_abbreviations(struct client_line *line)
+{
+	if (client_command_is(line, "key"))
+		return expand(line, "run", "running");
+	if (client_command_is(line, "submit") || client_command_is(line, "test"))
+		return expand(line, "id", "idempotency-key");
+	return 0;
 }
 
 /* Words after "--" are arguments of the Java program. Returns the position of "--". */
@@ -518,7 +532,7 @@ int client_line_parse(struct client_line *line, int argc, char **argv)
 	line->n_words = (size_t)(n - optind);
 	line->args = argv + n + (n < argc);
 	line->n_args = n < argc ? (size_t)(argc - n - 1) : 0;
-	if (check_java_option(line) != 0 || expand_run(line) != 0)
+	if (check_java_option(line) != 0 || expand_abbreviations(line) != 0)
 		return CLIENT_EXIT_USAGE;
 	return check_stray(line, stray);
 }

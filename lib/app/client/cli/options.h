@@ -53,6 +53,9 @@
 #define CLIENT_CALL		  (UINT64_C(1) << 40)
 #define CLIENT_STRICT		  (UINT64_C(1) << 41)
 #define CLIENT_ALERTS		  (UINT64_C(1) << 42)
+#define CLIENT_VOLUME_DISK	  (UINT64_C(1) << 43)
+#define CLIENT_DISK		  (UINT64_C(1) << 44)
+#define CLIENT_DISK_ID		  (UINT64_C(1) << 45)
 #define CLIENT_MAIN		  (UINT64_C(1) << 50)
 #define CLIENT_EXEC		  (UINT64_C(1) << 51)
 

@@ -46,6 +46,8 @@ int client_use(const struct client *c, const struct client_line *line);
 int client_invite(const struct client *c, const struct client_line *line);
 int client_machines(const struct client *c, const struct client_line *line);
 int client_machine(const struct client *c, const struct client_line *line);
+int client_disks(const struct client *c, const struct client_line *line);
+int client_disk(const struct client *c, const struct client_line *line);
 int client_status(const struct client *c, const struct client_line *line);
 int client_health(const struct client *c, const struct client_line *line);
 int client_backup(const struct client *c, const struct client_line *line);

@@ -89,6 +89,22 @@ bool client_consent_to_project(const struct client *c,
 	return true;
 }
 
+int client_consent_to(const struct client_line *line, const char *name,
+		      const char *effect)
+{
+	if (client_option(line, "yes") != NULL)
+		return 0;
+	if (!client_is_interactive()) {
+		client_complain("%s; add --yes to confirm that", effect);
+		return CLIENT_EXIT_USAGE;
+	}
+	client_complain("%s", effect);
+	if (client_confirm("Continue?"))
+		return 0;
+	client_complain("%s is unchanged", name);
+	return EXIT_FAILURE;
+}
+
 static bool is_unclaimed(const json_t *volume)
 {
 	return strcmp(client_string(volume, "state", ""), "unclaimed") == 0;
@@ -112,6 +128,7 @@ int client_consent_to_loss(const struct client_line *line, const json_t *volume,
 	const char *name = client_string(volume, "name", "");
 	jsl_autofree char *summary = client_volume_summary(volume);
 	jsl_autofree char *loss = loss_of(volume);
+	jsl_autofree char *text = NULL;
 
 	if (client_option(line, "yes") != NULL)
 		return 0;
@@ -120,13 +137,9 @@ int client_consent_to_loss(const struct client_line *line, const json_t *volume,
 			"this unclaimed copy may have changes that exist nowhere else; "
 			"to save it first, run: jsl-client volume %s export FILE",
 			client_string(volume, "id", ""));
-	if (!client_is_interactive()) {
-		client_complain("%s %s; add --yes to confirm that", effect, loss);
-		return CLIENT_EXIT_USAGE;
-	}
-	client_complain("%s %s (%s)", effect, loss, summary);
-	if (client_confirm("Continue?"))
-		return 0;
-	client_complain("%s is unchanged", name);
-	return EXIT_FAILURE;
+	if (client_is_interactive())
+		text = client_format("%s %s (%s)", effect, loss, summary);
+	else
+		text = client_format("%s %s", effect, loss);
+	return client_consent_to(line, name, text);
 }

@@ -29,4 +29,8 @@ bool client_consent_to_project(const struct client *c,
 int client_consent_to_loss(const struct client_line *line, const json_t *volume,
 			   const char *effect);
 
+/** Likewise for any @effect, which is a whole sentence, on the object @name. */
+int client_consent_to(const struct client_line *line, const char *name,
+		      const char *effect);
+
 #endif

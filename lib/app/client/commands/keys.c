@@ -35,6 +35,7 @@ static const struct client_table key_table = {
 		{"DOMAINS", "domains", CLIENT_CELL_TEXTS, 0},
 		{"STREAMS", "streams", CLIENT_CELL_PLAIN, 0},
 		{"SLEEPING", "sleeping", CLIENT_CELL_PLAIN, 0},
+		{"DISKS", "disks", CLIENT_CELL_TEXTS, 0},
 	}};
 
 /* Standard output gets only the secret, so it can become a file for --token-file. */

@@ -32,6 +32,7 @@ static const struct client_table machine_table = {{
 	{"MEMORY MB", "memory"},
 	{"FUNCTIONS", "functions"},
 	{"VOLUMES", "n_volumes"},
+	{"DISKS", "disks", CLIENT_CELL_TEXTS},
 }};
 
 static bool is_in_state(const json_t *machine, const char *state)
@@ -105,8 +106,11 @@ static int begin(const struct client *c, const char *id, const char *method,
 /* Prints the work that is left on the machine @m if it differs from the *@last line. */
 static void print_progress(const json_t *m, char **last)
 {
-	char *line = client_format("volumes left: %zu; functions left: %lld",
-				   count_volumes(m), (long long)number(m, "functions"));
+	size_t n_disks = json_array_size(json_object_get(m, "disks"));
+	jsl_autofree char *disks = client_format("; disks left: %zu", n_disks);
+	char *line = client_format("volumes left: %zu; functions left: %lld%s",
+				   count_volumes(m), (long long)number(m, "functions"),
+				   n_disks > 0 ? disks : "");
 
 	if (*last == NULL || strcmp(*last, line) != 0)
 		client_complain("%s", line);

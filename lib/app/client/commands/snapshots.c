@@ -71,8 +71,7 @@ static json_t *post(const struct client *c, const json_t *volume, const char *re
 	return result;
 }
 
-/* Returns the number (given), or NULL after a message. */
-static json_t *parse_worker(const char *text)
+json_t *client_parse_worker(const char *text)
 {
 	size_t digits = strspn(text, "0123456789");
 
@@ -91,7 +90,7 @@ static bool read_worker_option(const struct client_line *line, json_t **ret_work
 {
 	const char *text = json_string_value(client_option(line, "worker"));
 
-	*ret_worker = text != NULL ? parse_worker(text) : NULL;
+	*ret_worker = text != NULL ? client_parse_worker(text) : NULL;
 	return text == NULL || *ret_worker != NULL;
 }
 
@@ -153,7 +152,7 @@ int client_snapshot_forget(const struct client *c, const struct client_line *lin
 static int await_move(const struct client *c, const char *name, json_t *volume)
 {
 	json_auto_t *now = json_incref(volume);
-	char worker[CLIENT_ID_MAX];
+	jsl_autofree char *place = NULL;
 	const char *problem;
 
 	client_complain_at_interrupt("the move continues; see: jsl-client volume %s",
@@ -175,8 +174,8 @@ static int await_move(const struct client *c, const char *name, json_t *volume)
 	}
 	if (c->json)
 		return client_volume_print(c, now);
-	client_complain("the volume %s is now on worker %s", name,
-			client_id_text(json_object_get(now, "worker"), worker));
+	place = client_volume_place(now);
+	client_complain("the volume %s is now on %s", name, place);
 	return 0;
 }
 
@@ -195,9 +194,13 @@ static void mention_snapshots(const char *name, const json_t *volume)
 
 int client_volume_move(const struct client *c, const struct client_line *line)
 {
-	json_auto_t *body = json_pack("{s:o}", "worker", parse_worker(line->words[3]));
-	json_auto_t *volume = NULL, *moving = NULL;
+	json_t *disk = client_option(line, "volume-disk");
+	json_auto_t *body = NULL, *volume = NULL, *moving = NULL;
 
+	if (disk != NULL)
+		body = json_pack("{s:O}", "volume_disk", disk);
+	else
+		body = json_pack("{s:o}", "worker", client_parse_worker(line->words[3]));
 	if (body == NULL)
 		return CLIENT_EXIT_USAGE;
 	volume = client_volume_get(c, line->words[1]);

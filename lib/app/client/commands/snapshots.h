@@ -21,4 +21,7 @@ json_t *client_snapshot_latest(const struct client *c, const json_t *volume);
 int client_volume_recover(const struct client *c, const json_t *volume,
 			  const json_t *snapshot);
 
+/** The ID of a worker in @text as a number (given), or NULL after a message. */
+json_t *client_parse_worker(const char *text);
+
 #endif

@@ -141,7 +141,7 @@ static const struct action {
 	{"restore", client_volume_restore, " latest",
 	 CLIENT_JSON | CLIENT_YES | CLIENT_ACCEPT_LOSS | CLIENT_WORKER},
 	{"forget", client_snapshot_forget, " 3f9c21ab", CLIENT_YES},
-	{"move", client_volume_move, " 2", CLIENT_JSON},
+	{"move", client_volume_move, " 2", CLIENT_JSON | CLIENT_VOLUME_DISK},
 	{"export", client_volume_export, " data.tar.gz", CLIENT_DATA},
 	{"import", client_volume_import, " data.tar.gz", CLIENT_JSON | CLIENT_YES},
 	{"resize", resize, " 2048", CLIENT_JSON},
@@ -194,6 +194,11 @@ int client_volume(const struct client *c, const struct client_line *line)
 				action->name, option);
 		return CLIENT_EXIT_USAGE;
 	}
+	if (client_option(line, "volume-disk") != NULL)
+		return line->n_words == 3
+			       ? action->run(c, line)
+			       : client_usage(
+					 "move takes either a worker or --volume-disk");
 	if ((line->n_words == 4) != (*action->argument != '\0')) {
 		client_complain("%s takes %s argument, as in: volume %s %s%s",
 				action->name, line->n_words == 4 ? "no" : "one",

@@ -68,8 +68,8 @@ static void print_if_kept(const struct client_field *field, const json_t *value)
 		client_field_has_paths(field) ? client_format("stored") : text_of(value);
 	json_auto_t *usual = field->words != NULL ? json_string(field->words[0]) : NULL;
 
-	/* A volume has no default to return to, and "volume resize" changes its size. */
-	if (strcmp(field->name, "volume") == 0 || strcmp(field->name, "volume_mb") == 0)
+	/* A volume has no default to return to, and the command volume changes it. */
+	if (strncmp(field->name, "volume", strlen("volume")) == 0)
 		return;
 	/* The cluster sets "private" by itself for many functions. */
 	if (value != NULL && !json_is_boolean(value) && differ(value, usual))

@@ -238,3 +238,18 @@ int client_grid_print(const json_t *rows)
 	}
 	return client_flush();
 }
+
+int client_row_print(const struct client_table *t, const json_t *row)
+{
+	size_t width = 0;
+
+	for (const struct client_column *col = t->columns; col->title != NULL; col++)
+		widen(&width, col->title);
+	for (const struct client_column *col = t->columns; col->title != NULL; col++) {
+		jsl_autofree char *text = cell(col, row);
+
+		if (text != NULL)
+			printf("%-*s  %s\n", (int)width, col->title, text);
+	}
+	return client_flush();
+}

@@ -48,4 +48,7 @@ int client_table_print(const struct client *c, struct client_table *t,
 /** Likewise print @rows, which are arrays with the same number of strings, as a table. */
 int client_grid_print(const json_t *rows);
 
+/** Print a line with the title and the cell for each column in which @row has a value. */
+int client_row_print(const struct client_table *t, const json_t *row);
+
 #endif

@@ -30,6 +30,7 @@ static const struct client_table volume_table = {
 		{"ID", "id", CLIENT_CELL_PLAIN, 0},
 		{"PATH", "path", CLIENT_CELL_PLAIN, 0},
 		{"SNAPSHOT_AGE", "snapshot_age_ms", CLIENT_CELL_AGE, 0},
+		{"DISK", "disk", CLIENT_CELL_PLAIN, 0},
 	}};
 
 static double number(const json_t *volume, const char *field)
@@ -73,14 +74,23 @@ static const char *worker_of(const json_t *volume, char text[CLIENT_ID_MAX])
 	return client_id_text(json_object_get(volume, "worker"), text);
 }
 
+char *client_volume_place(const json_t *volume)
+{
+	const char *disk = client_string(volume, "disk", NULL);
+	char worker[CLIENT_ID_MAX];
+
+	if (disk != NULL)
+		return client_format("the disk %s", disk);
+	return client_format("worker %s", worker_of(volume, worker));
+}
+
 char *client_volume_summary(const json_t *volume)
 {
 	jsl_autofree char *use = use_of(volume);
-	char worker[CLIENT_ID_MAX];
+	jsl_autofree char *place = client_volume_place(volume);
 
-	return client_format("%s on worker %s; uses %s",
-			     client_string(volume, "state", "unknown"),
-			     worker_of(volume, worker), use);
+	return client_format("%s on %s; uses %s",
+			     client_string(volume, "state", "unknown"), place, use);
 }
 
 /* NULL if the worker has not reported it. */
@@ -165,11 +175,11 @@ static void print_move(const json_t *volume)
 {
 	const json_t *move = json_object_get(volume, "move");
 	const char *problem = client_string(volume, "move_problem", NULL);
+	jsl_autofree char *target = client_volume_place(move);
 	jsl_autofree char *text = NULL;
-	char worker[CLIENT_ID_MAX];
 
 	if (move != NULL)
-		text = client_format("to worker %s", worker_of(move, worker));
+		text = client_format("to %s", target);
 	else if (problem != NULL)
 		text = client_format("failed because of %s", problem);
 	print_line("move", text);
@@ -219,6 +229,7 @@ int client_volume_print(const struct client *c, const json_t *volume)
 	print_line("path", client_string(volume, "path", NULL));
 	print_line("state", client_string(volume, "state", NULL));
 	print_line("worker", worker_of(volume, worker));
+	print_line("disk", client_string(volume, "disk", NULL));
 	print_line("deployed",
 		   json_is_true(json_object_get(volume, "deployed")) ? "yes" : "no");
 	print_line("used", use);

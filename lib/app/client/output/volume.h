@@ -15,7 +15,10 @@ int client_volume_print(const struct client *c, const json_t *volume);
 /** Say that the volume @name exists without its function, and how to delete it. */
 void client_volume_print_kept(const char *name);
 
-/** The state, the worker and the use of @volume in one line (given). */
+/** The disk or else the worker of @volume, or of its move, as in "worker 2" (given). */
+char *client_volume_place(const json_t *volume);
+
+/** The state, the place and the use of @volume in one line (given). */
 char *client_volume_summary(const json_t *volume);
 
 /** An amount of data such as "1.5 MB in 12 files" (given). */
