@@ -85,6 +85,18 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "A machine is down. Run jsl-client health."
+      - alert: JslDiskUnavailable
+        expr: max by (code) (jsl_health_problems{code="disk_unavailable"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A replicated disk does not serve, so its functions are down. Run jsl-client disks."
+      - alert: JslDiskAtRisk
+        expr: max by (code) (jsl_health_problems{code="disk_at_risk"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replicated disk has no standby, or cannot grow. Run jsl-client disks."
       - alert: JslVoterNotCurrent
         expr: max by (code) (jsl_health_problems{code=~"voter_restored|voter_waiting|voter_lacking|voter_behind"}) > 0
         for: 5m

@@ -43,6 +43,7 @@ static const struct row {
 	const char *says, *never;
 	struct jsl_files_health files;
 	const char *difference; /* a setting of the machines 1 and 2 */
+	const char *disk_problem, *disk_warning; /* of the disk "safe" */
 } rows[] = {
 	{"all is well", 1, {WELL, WELL, WELL}, .want = "ok"},
 	{"one voter", 1, {IS(UNUSED, )}, .want = "ok"},
@@ -139,6 +140,12 @@ static const struct row {
 	 .want = "degraded settings_differ:2", .says = "1 and 2 differ in queue.drain-ms."},
 	{"only a leader compares settings", 0, {WELL, WELL}, .difference = "queue.drain-ms",
 	 .want = "down no_leader"},
+	{"a disk does not serve", 1, {WELL}, .disk_problem = "No pool.",
+	 .want = "degraded disk_unavailable:safe", .says = "No pool."},
+	{"a disk has no standby", 1, {WELL}, .disk_warning = "Add a worker.",
+	 .want = "degraded disk_at_risk:safe", .says = "Add a worker."},
+	{"only a leader knows the disks", 0, {WELL}, .disk_problem = "No pool.",
+	 .want = "down no_leader"},
 	{"a second founder", 1, {WITH(JSL_NODE_MAY_FOUND), WELL, WELL},
 	 .want = "degraded may_bootstrap:1", .says = "bootstrap = no in the section cluster"},
 	{"a stray voter leads", 1, {OTHER(9), OTHER(7), OTHER(7)},
@@ -178,6 +185,8 @@ static void note(void *arg, const struct jsl_problem *p)
 	end += sprintf(end, " %s", jsl_problem_str(p->code));
 	if (p->node != 0)
 		sprintf(end, ":%" PRIu64, p->node);
+	if (p->disk != NULL)
+		sprintf(end, ":%s", p->disk);
 	ck_assert_msg(p->detail[strlen(p->detail) - 1] == '.' ||
 			      strstr(p->detail, "remove --lost") != NULL,
 		      "cut: %s", p->detail);
@@ -219,6 +228,18 @@ static const Store__Machines *machines_of(const struct row *row)
 	return &all;
 }
 
+/* Likewise. */
+static const Store__Disks *disks_of(const struct row *row)
+{
+	static Store__Disk disk = {.name = (char *)"safe"};
+	static Store__DiskView view = {.disk = &disk}, *of[] = {&view};
+	static const Store__Disks all = {.n_of = 1, .of = of};
+
+	view.problem = (char *)row->disk_problem;
+	view.warning = (char *)row->disk_warning;
+	return &all;
+}
+
 static struct jsl_health_summary check_row(const struct row *row)
 {
 	struct jsl_node_info infos[NODES];
@@ -226,7 +247,8 @@ static struct jsl_health_summary check_row(const struct row *row)
 				     .lease_ms = 4000,
 				     .nodes = infos,
 				     .files = row->files,
-				     .machines = machines_of(row)};
+				     .machines = machines_of(row),
+				     .disks = disks_of(row)};
 	struct jsl_health_summary summary;
 	char got[TEXT + 16];
 	struct seen s = {0};

@@ -94,8 +94,10 @@ const struct jsl_health_facts *jsl_health_look_at(struct jsl_health *h, uint64_t
 	h->facts.files = h->facts.leader != 0 && h->source.files != NULL
 				 ? *h->source.files
 				 : (struct jsl_files_health){0};
-	if (h->source.catalog != NULL)
+	if (h->source.catalog != NULL) {
 		h->facts.machines = jsl_catalog_machines(h->source.catalog);
+		h->facts.disks = jsl_catalog_disks(h->source.catalog);
+	}
 	list_voters(h, now_ms);
 	return &h->facts;
 }

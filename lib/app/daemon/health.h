@@ -23,7 +23,7 @@ struct jsl_health_source {
 	uint64_t (*lease_ms)(void *arg);
 	int (*set_app_meta)(void *arg, const void *meta, size_t len); /* or NULL */
 	const struct jsl_files_health *files; /* borrowed; NULL: there are none */
-	const struct jsl_catalog *catalog; /* borrowed, for its machines; may be NULL */
+	const struct jsl_catalog *catalog;    /* borrowed; may be NULL */
 };
 
 /** The source for @node, which is borrowed while the result is used. */

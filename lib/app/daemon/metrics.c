@@ -225,6 +225,34 @@ void jsl_metrics_node(struct evbuffer *out, const struct jsl_node_stats *stats)
 		    stats->lease_ms * 1000);
 }
 
+/* Without a leader, the leases run out, and no disk serves. */
+static void put_disks(struct evbuffer *out, const Store__Disks *all, bool has_leader)
+{
+	uint64_t up[JSL_DISKS_MAX], owners[JSL_DISKS_MAX], epochs[JSL_DISKS_MAX];
+	uint64_t sizes[JSL_DISKS_MAX];
+	size_t n = jsl_min(all->n_of, (size_t)JSL_DISKS_MAX);
+	const char *names[JSL_DISKS_MAX];
+
+	for (size_t i = 0; i < n; i++) {
+		const Store__Disk *d = all->of[i]->disk;
+
+		names[i] = d->name;
+		up[i] = has_leader && all->of[i]->is_serving;
+		owners[i] = d->owner;
+		epochs[i] = d->epoch;
+		sizes[i] = (uint64_t)d->size_gb << 30;
+	}
+	jsl_metrics_gauges(out, "disk_up", "1 while a worker serves the replicated disk",
+			   "disk", names, up, n);
+	jsl_metrics_gauges(out, "disk_owner", "Id of the worker that owns it, 0 for none",
+			   "disk", names, owners, n);
+	jsl_metrics_gauges(out, "disk_epoch",
+			   "Its epoch, which grows with each new owner", "disk", names,
+			   epochs, n);
+	jsl_metrics_gauges(out, "disk_size_bytes", "Size of its device", "disk", names,
+			   sizes, n);
+}
+
 void jsl_metrics_health(struct evbuffer *out, struct jsl_health *health)
 {
 	const struct jsl_health_facts *facts = jsl_health_look(health);
@@ -249,6 +277,8 @@ void jsl_metrics_health(struct evbuffer *out, struct jsl_health *health)
 			  facts->files.endangered);
 	jsl_metrics_gauge(out, "files_lost", "Listed files that no live voter has",
 			  facts->files.lost);
+	if (facts->disks != NULL && facts->disks->n_of > 0)
+		put_disks(out, facts->disks, facts->leader != 0);
 }
 
 void jsl_metrics_election(struct evbuffer *out, enum jsl_election_role role,

@@ -42,6 +42,8 @@ static const char *const code_names[JSL_PROBLEM_CODES] = {
 	[JSL_PROBLEM_WORKER_DISK] = "worker_disk",
 	[JSL_PROBLEM_MACHINE_DOWN] = "machine_down",
 	[JSL_PROBLEM_SETTINGS_DIFFER] = "settings_differ",
+	[JSL_PROBLEM_DISK_UNAVAILABLE] = "disk_unavailable",
+	[JSL_PROBLEM_DISK_AT_RISK] = "disk_at_risk",
 };
 
 const char *jsl_problem_str(enum jsl_problem_code code)
@@ -99,6 +101,7 @@ struct listing {
 	void *arg;
 	struct jsl_health_summary summary;
 	char detail[DETAIL_MAX]; /* of the next problem */
+	const char *disk;	 /* likewise, or NULL */
 };
 
 static size_t size_of(uint32_t set)
@@ -243,8 +246,9 @@ static void say_margin(struct listing *l)
 static void report(struct listing *l, enum jsl_problem_code code, uint64_t node)
 {
 	if (l->fn != NULL)
-		l->fn(l->arg, &(struct jsl_problem){code, node, l->detail});
+		l->fn(l->arg, &(struct jsl_problem){code, node, l->detail, l->disk});
 	l->detail[0] = '\0';
+	l->disk = NULL;
 	l->summary.problems[code]++;
 	if (jsl_problem_status(code) > l->summary.status)
 		l->summary.status = jsl_problem_status(code);
@@ -618,6 +622,27 @@ static void check_machines(struct listing *l, const Store__Machines *all)
 	}
 }
 
+/* The leader has written the @text, which may be NULL. */
+static void report_disk(struct listing *l, enum jsl_problem_code code,
+			const Store__Disk *d, const char *text)
+{
+	if (text == NULL)
+		return;
+	say(l, "%s", text);
+	l->disk = d->name;
+	report(l, code, 0);
+}
+
+static void check_disks(struct listing *l, const Store__Disks *all)
+{
+	for (size_t i = 0; i < all->n_of; i++) {
+		const Store__DiskView *v = all->of[i];
+
+		report_disk(l, JSL_PROBLEM_DISK_UNAVAILABLE, v->disk, v->problem);
+		report_disk(l, JSL_PROBLEM_DISK_AT_RISK, v->disk, v->warning);
+	}
+}
+
 struct jsl_health_summary jsl_problems_list(const struct jsl_health_facts *facts,
 					    jsl_problem_fn fn, void *arg)
 {
@@ -636,5 +661,7 @@ struct jsl_health_summary jsl_problems_list(const struct jsl_health_facts *facts
 	check_worker_disks(&l);
 	if (facts->machines != NULL)
 		check_machines(&l, facts->machines);
+	if (facts->disks != NULL && facts->leader != 0)
+		check_disks(&l, facts->disks);
 	return l.summary;
 }

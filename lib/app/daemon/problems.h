@@ -5,13 +5,14 @@
 /*
  * The problems of a cluster, as one node sees them. GET /health, jsl-client, the web page
  * and the metrics all show this one list. It is a pure function of facts that gossip
- * spreads, so it needs no leader. Only the facts about files and machines come from the
- * leader. doc/operations/monitoring.md has the remedy for each code.
+ * spreads, so it needs no leader. Only the facts about files, machines and disks come
+ * from the leader. doc/operations/monitoring.md has the remedy for each code.
  */
 
 #include <jsl/node.h>
 
 #include "app/files/health.h"
+#include "app/store/model/disks.h"
 #include "app/store/model/machines.h"
 
 /* Each change of leader makes voters sync. Only a longer time is a problem. */
@@ -46,6 +47,8 @@ enum jsl_problem_code {
 	JSL_PROBLEM_WORKER_DISK,
 	JSL_PROBLEM_MACHINE_DOWN,
 	JSL_PROBLEM_SETTINGS_DIFFER,
+	JSL_PROBLEM_DISK_UNAVAILABLE,
+	JSL_PROBLEM_DISK_AT_RISK,
 	JSL_PROBLEM_CODES
 };
 
@@ -53,6 +56,7 @@ struct jsl_problem {
 	enum jsl_problem_code code;
 	uint64_t node;	    /* 0: it concerns the whole cluster */
 	const char *detail; /* sentences for an operator, with the remedy */
+	const char *disk; /* the name of the replicated disk that it concerns, or NULL */
 };
 
 struct jsl_health_voter {
@@ -70,6 +74,7 @@ struct jsl_health_facts {
 	size_t n_nodes;
 	struct jsl_files_health files;	 /* all zero without a leader */
 	const Store__Machines *machines; /* or NULL */
+	const Store__Disks *disks;	 /* likewise */
 };
 
 struct jsl_health_summary {

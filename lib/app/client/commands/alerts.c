@@ -22,7 +22,7 @@ enum told { NO, PERHAPS, YES };
 
 struct client_alert {
 	enum kind kind;
-	char *key;  /* the code with the node or the function; details vary */
+	char *key;  /* the code with the node, disk or function; details vary */
 	char *text; /* one line */
 	bool is_open, is_listed;
 	uint64_t since_ms; /* of is_open */
@@ -86,7 +86,7 @@ static void note_all(struct client_alerts *a, enum kind kind, const json_t *list
 		const char *node = client_id_text(json_object_get(item, "node"), text);
 
 		note(a, kind, client_string(item, "code", "?"),
-		     client_string(item, "function", node),
+		     client_string(item, "function", client_string(item, "disk", node)),
 		     client_string(item, "detail", ""));
 	}
 }

@@ -106,10 +106,10 @@ static void add_problem(void *arg, const struct jsl_problem *p)
 {
 	const char *status = jsl_health_status_str(jsl_problem_status(p->code));
 
-	jsl_json_append(arg,
-			json_pack("{s:s,s:o,s:s,s:s}", "code", jsl_problem_str(p->code),
-				  "node", id_or_null(p->node), "status", status, "detail",
-				  p->detail));
+	jsl_json_append(arg, json_pack("{s:s,s:o,s:s*,s:s,s:s}", "code",
+				       jsl_problem_str(p->code), "node",
+				       id_or_null(p->node), "disk", p->disk, "status",
+				       status, "detail", p->detail));
 }
 
 static void add_warnings(json_t **o, const Store__FunctionProblems *list)
