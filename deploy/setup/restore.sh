@@ -270,6 +270,7 @@ run_restore() {
 	back_up_now
 	adopt_entry
 	start_alerts
+	print_disk_steps
 	[ -z "$lacking" ] ||
 		fail "everything is restored except these volumes:$lacking. Follow the advice above, or fix" \
 			"the cause and run the same command again"

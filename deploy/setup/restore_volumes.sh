@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # shellcheck shell=sh disable=SC2154
 # Brings the volumes of a restored store to this machine. A volume that is already here is left alone.
+# So is a volume on a replicated disk: the disk has newer data than any snapshot, but adopting it would
+# cut off the cluster that still uses it if this restore is only a practice.
 
 # volume_fact NAME FACT
 volume_fact() { client volume "$1" 2>/dev/null | sed -n "s/^$2  *//p"; }
@@ -41,8 +43,22 @@ restore_volumes() {
 	wait_until has_worker || fail "the peer has not started its worker: see the logs in /var/log/jsl"
 	client volumes >"$drafts/volumes" 2>"$drafts/output" ||
 		fail "the volumes cannot be listed: $(cat "$drafts/output")"
-	names=$(awk 'NR > 1 && $2 !~ /^(creating|deleting|unclaimed)$/ { print $1 }' "$drafts/volumes")
+	names=$(awk 'NR > 1 && $2 !~ /^(creating|deleting|unclaimed)$/ && $NF == "-" { print $1 }' \
+		"$drafts/volumes")
 	for volume in $names; do
 		restore_volume "$volume" || lacking="$lacking $volume"
+	done
+}
+
+# Says how to bring back the volumes whose last column names an unadopted disk.
+print_disk_steps() {
+	for disk in $(client disks 2>/dev/null | awk '$2 == "unadopted" { print $1 }'); do
+		echo
+		echo "The disk $disk is not in use yet. If its storage has survived, install its driver, and run:"
+		echo "    jsl-client disk $disk adopt"
+		echo "That cuts off any other cluster. If the storage is lost, or if this is only a practice, run instead:"
+		awk -v disk="$disk" 'NR > 1 && $NF == disk {
+			print "    jsl-client volume " $1 " restore latest --accept-loss" }' "$drafts/volumes"
+		echo "    jsl-client disk $disk delete --accept-loss"
 	done
 }
