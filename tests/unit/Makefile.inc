@@ -153,6 +153,10 @@ c_tests += %D%/test_volume_agenda
 %C%_test_volume_agenda_LDADD = lib/app/volumes/libjsl-volumes.la $(LDADD)
 c_tests += %D%/test_volume_retention
 %C%_test_volume_retention_LDADD = lib/app/volumes/libjsl-volumes.la $(LDADD)
+c_tests += %D%/test_store_disks
+%C%_test_store_disks_SOURCES = %D%/test_store_disks.c $(store_sim)
+%C%_test_store_disks_LDADD = $(store_ldadd)
+
 c_tests += %D%/test_store_machines
 %C%_test_store_machines_SOURCES = %D%/test_store_machines.c $(store_sim)
 %C%_test_store_machines_LDADD = $(store_ldadd)

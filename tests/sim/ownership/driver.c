@@ -8,17 +8,20 @@
 
 #define LIMIT_US SECONDS(15)
 
-void driver_run(struct worker *k, bool attaches)
+void driver_run(struct worker *k, enum jsl_holder_action action)
 {
+	bool attaches = action == JSL_HOLDER_ATTACH;
 	struct driver *d = &k->driver;
 
 	k->done_us = w.now_us + LIMIT_US;
 	w.n_attempts += attaches;
 	if (d->step != IDLE)
 		return;
-	d->step = attaches ? RAISING : UNMOUNTING;
+	d->step = attaches			? RAISING
+		  : action == JSL_HOLDER_DELETE ? DELETING
+						: UNMOUNTING;
 	d->step_us = w.now_us + delay_us();
-	if (attaches)
+	if (d->step != UNMOUNTING)
 		d->epoch = k->holder.epoch;
 	d->is_awaited = true;
 }
@@ -56,12 +59,26 @@ static bool register_client(struct driver *d)
 	return true;
 }
 
+static bool delete_image(struct driver *d)
+{
+	if (!raise_epoch(d))
+		return false;
+	expect(w.record.is_deleting, "O6: a disk in use is deleted");
+	for (const struct worker *k = w.workers; k < w.workers + WORKERS; k++)
+		expect(!jsl_holder_may_respond(&k->holder, clock_read(k->clock)),
+		       "O6: a disk is deleted beneath an instance that responds");
+	fence(d);
+	w.image.is_deleted = true;
+	return true;
+}
+
 static bool take_step(struct driver *d)
 {
 	if (d->step != UNMOUNTING && (d->is_broken || (w.is_stormy && chance(5))))
 		return false;
 	switch (d->step) {
-	case RAISING: return raise_epoch(d);
+	case RAISING: return !w.image.is_deleted && raise_epoch(d);
+	case DELETING: return delete_image(d);
 	case FENCING: fence(d); return true;
 	case REGISTERING: return register_client(d);
 	case MOUNTING:

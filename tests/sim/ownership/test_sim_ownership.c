@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Cuts, freezes and kills the owners, leaders and drivers of a disk (O1 to O5). Each seed
- *has a storm, and then checks in calm weather what must happen, and how soon.
+ * Cuts, freezes and kills the owners, leaders and drivers of a disk (O1 to O6). Each seed
+ * has a storm, and then checks in calm weather what must happen, and how soon.
  *
  *	test_sim_ownership [--seeds N | --seed N] [--trace]
  */
@@ -68,10 +68,10 @@ static void strike(void)
 	}
 }
 
-static void the_disk_returns_after_a_storm(void)
+static void storm(int n_faults)
 {
 	w.is_stormy = true;
-	for (int i = 0; i < FAULTS; i++) {
+	for (int i = 0; i < n_faults; i++) {
 		strike();
 		pass(between(0, chance(50) ? SECONDS(1) : SECONDS(15)));
 	}
@@ -79,6 +79,11 @@ static void the_disk_returns_after_a_storm(void)
 	w.lease_ms = LEASE_MS;
 	for (struct worker *k = w.workers; k < w.workers + WORKERS; k++)
 		worker_set_leaving(k, false);
+}
+
+static void the_disk_returns_after_a_storm(void)
+{
+	storm(FAULTS);
 	expect_service_after(SECONDS(240), "O4: the disk stays down after the storm");
 	for (struct worker *k = w.workers; k < w.workers + WORKERS; k++) {
 		expect(k == owner() || !k->runs,
@@ -163,6 +168,25 @@ static void a_restored_store_waits_for_the_adoption(struct jsl_disk_record backu
 	expect_service_after(SECONDS(3), "O1: the epoch after a restore is too low");
 }
 
+static void a_deletion_ends_the_service_and_outlasts_faults(void)
+{
+	struct jsl_disk_record next = w.record;
+
+	next.is_deleting = true;
+	expect(leader_append(next), "the leader is busy without a reason");
+	for (struct worker *k = w.workers; k < w.workers + WORKERS; k++)
+		k->driver.is_broken = true;
+	pass(SECONDS(3));
+	for (struct worker *k = w.workers; k < w.workers + WORKERS; k++) {
+		expect(!k->runs, "O6: the owner keeps a disk that is being deleted");
+		k->driver.is_broken = false;
+	}
+	storm(FAULTS / 10);
+	pass(SECONDS(240));
+	expect(w.image.is_deleted && w.leader->assigner.status == JSL_DISK_DELETED,
+	       "O6: the deletion does not finish");
+}
+
 /* ---- runs ---- */
 
 static bool run_seed(uint64_t seed, enum flaw flaw, bool is_tracing)
@@ -187,6 +211,7 @@ static bool run_seed(uint64_t seed, enum flaw flaw, bool is_tracing)
 	failing_attempts_slow_down_and_reach_each_worker();
 	a_minute_of_serving_ends_the_pauses();
 	a_restored_store_waits_for_the_adoption(backup);
+	a_deletion_ends_the_service_and_outlasts_faults();
 	free(w.messages);
 	if (w.failure != NULL && flaw == NO_FLAW)
 		printf("seed %" PRIu64 ": %s\n", seed, w.failure);

@@ -52,6 +52,8 @@ static void report(struct worker *k, uint64_t now_us)
 	expect(m.report.status != JSL_DISK_RELEASED || !k->driver.is_mounted ||
 		       k->driver.epoch != m.report.epoch,
 	       "O3: a planned handover loses the unsynced writes");
+	expect(m.report.status != JSL_DISK_DELETED || w.image.is_deleted,
+	       "O6: the record of an existing device is dropped");
 	if (w.now_us < k->cut_until_us)
 		m.leader = &w.leaders[w.leader == w.leaders];
 	post(m);
@@ -64,8 +66,9 @@ static void obey(struct worker *k, uint64_t now_us, enum jsl_holder_action actio
 	case JSL_HOLDER_REPORT: report(k, now_us); return;
 	case JSL_HOLDER_ATTACH:
 	case JSL_HOLDER_DETACH:
+	case JSL_HOLDER_DELETE:
 		expect(!k->runs, "O3: the driver runs beneath an instance");
-		driver_run(k, action == JSL_HOLDER_ATTACH);
+		driver_run(k, action);
 		break;
 	case JSL_HOLDER_OPEN:
 		expect(jsl_holder_may_respond(&k->holder, now_us),

@@ -35,7 +35,7 @@ struct clock {
 };
 
 struct driver {
-	enum { IDLE, RAISING, FENCING, REGISTERING, MOUNTING, UNMOUNTING } step;
+	enum { IDLE, RAISING, FENCING, REGISTERING, MOUNTING, UNMOUNTING, DELETING } step;
 	uint64_t epoch, step_us;
 	size_t fence_from, fence_to; /* the clients that it has found in the image */
 	size_t client;		     /* its own */
@@ -90,6 +90,7 @@ extern struct world {
 
 	struct {
 		uint64_t epoch, rows;
+		bool is_deleted;
 		size_t first_listed, n_clients;
 		struct {
 			uint64_t epoch;
@@ -134,7 +135,7 @@ void worker_receive(const struct message *m);
 void worker_step(struct worker *k);
 
 /* driver.c */
-void driver_run(struct worker *k, bool attaches);
+void driver_run(struct worker *k, enum jsl_holder_action action);
 /** Returns true if the worker awaits a result, which is then in *@ret_has_succeeded. */
 bool driver_step(struct driver *d, bool *ret_has_succeeded);
 /** Stores a row. Returns false if the storage refuses it. */

@@ -37,5 +37,5 @@ c_tests += %D%/test_sim_uploads
 %C%_test_sim_uploads_SOURCES = %D%/test_sim_uploads.c %D%/uploads_stories.c tests/sim/options.c \
 	$(uploads_sim)
 %C%_test_sim_uploads_LDADD = $(store_ldadd)
-EXTRA_DIST += %D%/function_steps.h %D%/release_steps.h %D%/steps.h \
+EXTRA_DIST += %D%/disk_steps.h %D%/function_steps.h %D%/release_steps.h %D%/steps.h \
 	%D%/volume_steps.h

@@ -558,6 +558,7 @@ void sim_start(struct sim_node *n)
 				       .max_bytes = sim.max_bytes,
 				       .keep_ms = DAY_MS + n->id,
 				       .applications = applications,
+				       .takeover_ms = 5000,
 				       .seed = seed};
 	struct jsl_store_client_opts client = {send_to_leader, n, 64 << 20, seed,
 					       count_end};

@@ -23,7 +23,8 @@
 /* ---- the disks ---- */
 
 static struct disk {
-	uint64_t id; /* 0: the worker has none */
+	uint64_t id;	/* 0: the worker has none */
+	uint64_t epoch; /* only of a replicated disk */
 	uint64_t free_bytes, used_bytes;
 	uint64_t repository;
 	const char *path;  /* of its volumes; NULL: /data */
@@ -99,6 +100,8 @@ static inline void report(struct sim_node *n, struct disk *d)
 	r.has_password = d->password != 0;
 	r.password = d->password;
 	r.disk = d->id;
+	r.has_epoch = d->epoch != 0;
+	r.epoch = d->epoch;
 	r.free_bytes = d->free_bytes;
 	r.of = list;
 	r.n_of = d->n_dirs;
