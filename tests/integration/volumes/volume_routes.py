@@ -82,6 +82,11 @@ DECISIONS: dict[str, tuple[set[str], Any]] = {
     "POST /machines/{id}/drain": (ADMINS, None),
     "POST /machines/{id}/resume": (ADMINS, None),
     "DELETE /machines/{id}": (ADMINS, None),
+    "PUT /disks/{name}": (ADMINS, None),
+    "PATCH /disks/{name}": (ADMINS, None),
+    "DELETE /disks/{name}": (ADMINS, None),
+    "POST /disks/{name}/adopt": (ADMINS, None),
+    "POST /disks/{name}/move": (ADMINS, None),
 }
 
 cluster = Cluster(token="token-of-the-test").start()

@@ -26,7 +26,7 @@
 /* A change whose outcome is not known yet. All zero: the outcome has arrived. */
 struct audit {
 	const char *subject, *verb;
-	bool keeps_verb; /* although it has fields, it creates nothing */
+	bool keeps_verb; /* the reply does not say whether it has created something */
 	char client[JSL_GATEWAY__CLIENT_MAX];
 	char *fields; /* of a key, or the settings of a function, as JSON (owned); or NULL
 		       */
@@ -220,14 +220,14 @@ static struct audit describe_disk(const Store__RpcRequest *q)
 {
 	struct audit a = {.subject = "disk",
 			  .verb = q->accept_loss ? "forgotten" : "deleted",
-			  .keeps_verb = q->kind != JSL_STORE_RPC(CREATE_DISK)};
+			  .keeps_verb = true};
 	json_auto_t *fields = NULL;
 
 	if (q->disk != NULL)
 		fields = json_pack("{s:s,s:o}", "driver", q->disk->driver, "size_gb",
 				   jsl_json_integer(q->disk->size_gb));
 	if (q->kind == JSL_STORE_RPC(CREATE_DISK)) {
-		a.verb = "created or changed";
+		a.verb = "created";
 	} else if (q->kind == JSL_STORE_RPC(ADOPT_DISK)) {
 		a.verb = "adopted";
 	} else if (q->kind == JSL_STORE_RPC(MOVE_DISK)) {
