@@ -44,8 +44,8 @@ same "commands" "$commands" "$(completed jsl-client '')"
 same "jsl-client --verb" --verbose "$(completed "$client" --verb)"
 
 # described COMMAND: prints the options in its help. init and update refer to the help of deploy,
-# and undeploy has its option in the usage line. volume describes --owner with its action, and
-# health --watch in its text.
+# and undeploy has its option in the usage line. volume describes --owner with its action, disk
+# likewise --accept-loss, and health --watch in its text.
 described() {
 	"$client" help "$1" | sed -nE 's/^  (-.,|   ) (--[a-z-]+).*/\2/p'
 	case $1 in
@@ -53,6 +53,7 @@ described() {
 	update) described deploy | grep -vx -- --watch ;;
 	undeploy) "$client" help undeploy | head -n 1 | grep -oE -- '--[a-z-]+' ;;
 	volume) echo --owner ;;
+	disk) echo --accept-loss ;;
 	health) echo --watch ;;
 	esac
 }
@@ -101,6 +102,7 @@ same "attack" src "$(completed jsl-client attack '')"
 same "help" undeploy "$(completed jsl-client help un)"
 same "mcp" mcp "$(completed jsl-client mc)"
 same "machine" "$(printf '%s\n' remove resume)" "$(completed jsl-client machine 2 r)"
+same "disk" resize "$(completed jsl-client disk safe r)"
 same "invite" "$(printf '%s\n' list revoke)" "$(completed jsl-client invite '')"
 same "--run" jsl-gateway "$(completed jsl-client health --run jsl-gatew | uniq)"
 same "options of mcp" --queue-wait-ms "$(completed jsl-client mcp --q)"

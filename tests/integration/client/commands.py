@@ -91,8 +91,9 @@ class Submit(InFolder):
         key = run.requests[0].headers["Idempotency-Key"]
         self.assertNotEqual(key, sent.pop()[0])
         self.assertIn(f"--idempotency-key {key}", run.err)
-        run = client(f"submit A.java --idempotency-key {key}", CREATED)
-        self.assertEqual(run.requests[0].headers["Idempotency-Key"], key)
+        for option in "--idempotency-key", "--id":  # for `disk`, the second is no abbreviation
+            run = client(f"submit A.java {option} {key}", CREATED)
+            self.assertEqual(run.requests[0].headers["Idempotency-Key"], key)
 
     def test_a_busy_key_retries_and_a_quota_is_final(self) -> None:
         def bound(name: bytes) -> bytes:

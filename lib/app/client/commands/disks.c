@@ -90,7 +90,7 @@ static bool is_changing(const json_t *disk)
 static bool is_growing(const json_t *disk)
 {
 	return json_object_get(disk, "target_gb") != NULL &&
-	       strstr(client_string(disk, "warning", ""), " grow") == NULL;
+	       strstr(client_string(disk, "warning", ""), "cannot grow") == NULL;
 }
 
 /* Fetches *@disk again while it @waits and has no problem. */

@@ -179,12 +179,14 @@ static int await_move(const struct client *c, const char *name, json_t *volume)
 	return 0;
 }
 
-/* @volume is from before the move. */
-static void mention_snapshots(const char *name, const json_t *volume)
+/* @volume is from before the @move. A move to or from a disk may keep the worker. */
+static void mention_snapshots(const char *name, const json_t *volume, const json_t *move)
 {
 	char worker[CLIENT_ID_MAX];
 
 	if (json_object_get(volume, "last_snapshot") == NULL ||
+	    json_equal(json_object_get(volume, "worker"),
+		       json_object_get(move, "worker")) ||
 	    strcmp(client_string(volume, "repository", ""), "local") != 0)
 		return;
 	client_complain("%s: the earlier snapshots stay on the disk of worker %s; to "
@@ -207,7 +209,7 @@ int client_volume_move(const struct client *c, const struct client_line *line)
 	moving = volume != NULL ? post(c, volume, "/move", body, "id") : NULL;
 	if (moving == NULL)
 		return CLIENT_EXIT_CLUSTER;
-	mention_snapshots(line->words[1], volume);
+	mention_snapshots(line->words[1], volume, json_object_get(moving, "move"));
 	return await_move(c, line->words[1], moving);
 }
 
@@ -299,13 +301,16 @@ static int consent(const struct client_line *line, const json_t *volume,
 		   const json_t *snapshot)
 {
 	jsl_autofree char *summary = client_snapshot_summary(snapshot);
+	const char *disk = client_string(volume, "disk", NULL);
 	char worker[CLIENT_ID_MAX];
 
 	if (snapshot != NULL)
 		client_complain("%s: the snapshot is %s", line->words[1], summary);
 	else
 		client_complain("%s: the volume will be empty", line->words[1]);
-	if (client_option(line, "accept-loss") != NULL)
+	if (client_option(line, "accept-loss") != NULL && disk != NULL)
+		client_complain("the newer data on the disk %s will not be used", disk);
+	else if (client_option(line, "accept-loss") != NULL)
 		client_complain(
 			"%s lost. Turn off the old machine of worker "
 			"%s first, because a gateway that is cut off with it would "

@@ -60,6 +60,7 @@ interface ListedFunction extends FunctionVersion {
 interface Volume extends Record<"id" | "name" | "path" | "state", string> {
 	volume_mb: number;
 	worker: number | string;
+	disk?: string;
 	used_bytes?: number;
 	files?: number;
 	problem?: string;

@@ -83,10 +83,11 @@ const asideRows = (title, time, cause) =>
 
 /** @param {Volume} volume */
 function rowsOf(volume) {
-	const { name, path, files, worker, repository } = volume;
+	const { name, path, files, worker, disk, repository } = volume;
+	const place = disk ? `the disk ${visible(disk)}, at worker ${worker}` : `worker ${worker}`;
 	const problem = volume.problem ?? volume.snapshot_problem;
 	return [
-		["Path", el("code", "", visible(path)), small(`on worker ${worker}`)],
+		["Path", el("code", "", visible(path)), small(`on ${place}`)],
 		["Usage", ...volumeUsage(volume), files === undefined ? "" : small(count(files, "file"))],
 		...(repository ? [["Snapshots", REPOSITORIES[repository]]] : []),
 		...asideRows("Discarded", volume.discarded, volume.discarded_by),
