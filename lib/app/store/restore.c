@@ -17,6 +17,7 @@ static int save(const struct jsl_state *st, struct jsl_restored *ret_restored)
 					      .unfinished = st->unfinished.n,
 					      .functions = jsl_state_count_functions(st),
 					      .keys = st->by_key_name.n,
+					      .disks = st->disks.n,
 					      .bytes = jsl_state_bytes(st)};
 	return 0;
 }

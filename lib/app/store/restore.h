@@ -11,7 +11,7 @@
 
 struct jsl_restored {
 	struct jsl_blob *snapshot; /* given */
-	uint64_t jobs, unfinished, functions, keys;
+	uint64_t jobs, unfinished, functions, keys, disks;
 	uint64_t bytes; /* as they count against the capacity (S15) */
 };
 

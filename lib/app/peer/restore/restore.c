@@ -329,6 +329,9 @@ static void print_steps(const struct restore *r)
 	if (r->restored.keys > 0)
 		printf("- Check jsl-client keys: a key that was deleted after the backup "
 		       "works again.\n");
+	if (r->restored.disks > 0)
+		printf("- Check jsl-client disks: no worker uses a replicated disk until "
+		       "you adopt it, which cuts off any other cluster.\n");
 }
 
 static int check_voter(const struct restore *r)
