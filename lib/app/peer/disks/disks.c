@@ -59,7 +59,8 @@ static void report(const struct peer_disk *d, uint64_t now_us)
 	lease.status = r.status;
 	JSL_STORE_SET(&lease, size_gb, d->grown_gb);
 	if (d->failure[0] != '\0' &&
-	    (r.status == JSL_DISK_FAILED || d->record->has_target_gb))
+	    (r.status == JSL_DISK_FAILED ||
+	     (d->record->has_target_gb && d->record->target_gb == d->growing_gb)))
 		lease.failure = (char *)d->failure;
 	jsl_store_request_lease(d->all->store, &lease);
 }

@@ -140,7 +140,10 @@ static void begin_job(struct peer_disk *d, enum disk_job job)
 
 	d->job = job;
 	d->next_job = DISK_NO_JOB;
-	d->growing_gb = d->record->target_gb;
+	if (job == DISK_RESIZE && d->growing_gb != d->record->target_gb) {
+		d->growing_gb = d->record->target_gb;
+		d->failure[0] = '\0'; /* of another size */
+	}
 	if (job >= DISK_LOAD)
 		error = submit(d);
 	else
@@ -163,7 +166,8 @@ static uint64_t begin_due_job(struct peer_disk *d, uint64_t now_us)
 		return now_us + PROBE_US;
 	if (d->next_job != DISK_NO_JOB)
 		begin_job(d, d->next_job);
-	else if (is_open && must_grow && now_us >= d->resize_us)
+	else if (is_open && must_grow &&
+		 (now_us >= d->resize_us || d->growing_gb != d->record->target_gb))
 		begin_job(d, DISK_RESIZE);
 	else if (is_open && now_us >= d->probe_us)
 		begin_job(d, DISK_PROBE);

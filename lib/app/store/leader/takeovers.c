@@ -218,6 +218,18 @@ static struct jsl_assigner_view view_of(const struct jsl_store *s,
 		.unix_s = s->time.wall_ms / 1000};
 }
 
+/* A client that asks for a new size or a deletion must not see the earlier failure. */
+static void forget_failure(struct jsl_store_takeover *t, const Store__Disk *before,
+			   const Store__Disk *next)
+{
+	if (before->state != next->state && next->state == JSL_DISK_STATE(DELETING))
+		t->abandoned_epoch = next->epoch;
+	else if (before->target_gb == next->target_gb ||
+		 t->assigner.status != JSL_DISK_SERVING)
+		return;
+	t->failure[0] = '\0';
+}
+
 /* A dropped record has no owner, so its leases are not renewed either. */
 void jsl_store__append_disk(struct jsl_store *s, Store__Command__Kind kind, Store__Disk d)
 {
@@ -230,6 +242,7 @@ void jsl_store__append_disk(struct jsl_store *s, Store__Command__Kind kind, Stor
 	s->session.takeovers.ticket = c.ticket;
 	if (t == NULL)
 		return;
+	forget_failure(t, jsl_state_disk(&s->state, d.id), &d);
 	t->ticket = c.ticket;
 	t->pending = kind == JSL_STORE_COMMAND(PUT_DISK) ? jsl_disk_record_of(&d)
 							 : (struct jsl_disk_record){0};
@@ -256,7 +269,8 @@ bool jsl_store__take_lease(struct jsl_store *s, const struct jsl_store_node *n,
 	if (report.status != t->assigner.status || lease->size_gb != t->grown_gb)
 		jsl_store__takeovers_wake(s);
 	t->grown_gb = lease->size_gb;
-	if (lease->failure != NULL || report.status == JSL_DISK_SERVING) {
+	if ((lease->failure != NULL || report.status == JSL_DISK_SERVING) &&
+	    lease->epoch > t->abandoned_epoch) {
 		snprintf(t->failure, sizeof(t->failure), "%s",
 			 lease->failure != NULL ? lease->failure : "");
 		t->failed_worker = n->node.id;

@@ -21,6 +21,7 @@ struct jsl_store_takeover {
 	/* Of the last attempt that has failed, until an owner reports none; or "". */
 	char failure[JSL_DISK_TEXT_MAX];
 	uint64_t failed_worker;
+	uint64_t abandoned_epoch; /* its failures are from before the deletion */
 };
 
 struct jsl_store_takeovers {
