@@ -125,7 +125,7 @@ class Routes(Case):
         good: dict[str, Any] = {"driver": "test", "size_gb": 1}
         cases: list[tuple[str, Any, str]] = [
             ("PUT /disks/Safe", good, "the name of a disk"), ("PUT /disks/none", good, "reserved"),
-            ("PUT /disks/a", None, "driver"), ("PUT /disks/a", [], "a JSON object"),
+            ("PUT /disks/a", None, "driver"), ("PUT /disks/a", "[]", "a JSON object"),
             ("PUT /disks/a", good | {"driver": "../x"}, "the name of a driver"),
             ("PUT /disks/a", good | {"size_gb": 1.5}, "a whole number"),
             ("PUT /disks/a", good | {"size_gb": 2**32 + 1}, "a whole number"),
