@@ -158,6 +158,8 @@ bool jsl_volume_request_aim(struct jsl_exchange *x, const Store__VolumeView *vie
 	struct jsl_volume_request *q = jsl_volume_request_of(x);
 	const char *conflict = find_conflict(view, q->message.kind);
 	const Store__Volume *v = view->volume;
+	bool awaits_disk = v->disk != 0 && view->usage == NULL &&
+			   q->message.kind != JSL_VOLUME_REQUEST(LIST);
 
 	q->message.id = v->id;
 	q->message.generation = v->generation;
@@ -167,7 +169,11 @@ bool jsl_volume_request_aim(struct jsl_exchange *x, const Store__VolumeView *vie
 	snprintf(q->name, sizeof(q->name), "%s", v->name);
 	if (conflict != NULL)
 		jsl_exchange_problem(x, 409, "volume_conflict", conflict);
-	return conflict == NULL;
+	else if (awaits_disk)
+		fail(x, REPLY(UNAVAILABLE),
+		     "no worker has attached the disk of the volume; try again when "
+		     "jsl-client disks shows it as ready");
+	return conflict == NULL && !awaits_disk;
 }
 
 static void on_reply(void *arg, const struct jsl_node_reply *reply)
