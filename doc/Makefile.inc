@@ -45,6 +45,7 @@ dist_docreference_DATA = \
 	%D%/reference/api-keys.md \
 	%D%/reference/benchmarks.md \
 	%D%/reference/cluster.md \
+	%D%/reference/disk-drivers.md \
 	%D%/reference/disks.md \
 	%D%/reference/fields.md \
 	%D%/reference/files.md \
