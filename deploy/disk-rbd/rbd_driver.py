@@ -1,4 +1,4 @@
-#!/usr/bin/python3 -I
+#!/usr/bin/python3 -IS
 # SPDX-License-Identifier: BSD-2-Clause
 """rbd_driver.py VERB: the disk driver for Ceph RBD (doc/internals/protocols/disks.md).
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The root service of the disk driver for Ceph RBD.
 
-    __main__  serves one connection
+    __main__  serves the connections
     request   checks what the unprivileged side has sent
     verbs     has the steps of each verb
     image     keeps the epoch in Ceph, and fences earlier clients

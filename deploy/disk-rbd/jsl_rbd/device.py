@@ -2,18 +2,23 @@
 """Maps an image to a block device, through a new Ceph client that no other image shares."""
 
 import contextlib
+import errno
 import os
+import shutil
 import subprocess
 import time
 from pathlib import Path
 from typing import Iterator, NamedTuple
 
-from .image import Image
+from .image import CLIENT_TIMERS, Image
 from .request import Request
-from .system import Refusal, run, source_of
+from .system import Refusal, remove_mount_point, run, source_of
 
 KERNEL_DEVICES = Path("/sys/bus/rbd/devices")
-POLL_S = 0.01
+# The client serves one image, asks for news about a silent server each second, and does not wait
+# for udev.
+KERNEL_OPTIONS = "noshare,osdkeepalive=1,noudev"
+POLL_S = 0.003
 UMOUNT_FAILED = 32
 FUSE_WRITE_KB = "128"  # FUSE would split a larger write, which could then succeed in part
 
@@ -31,9 +36,15 @@ class KernelMapper:
     def __init__(self, request: Request) -> None:
         self.request, self.spec = request, f"{request.pool}/{request.image}"
 
+    def check(self) -> None:
+        pass
+
     @contextlib.contextmanager
-    def map(self, _image: Image) -> Iterator[Device]:
-        path = run("rbd", "map", *credentials(self.request), "--options", "noshare", self.spec)
+    def map(self, image: Image) -> Iterator[Device]:
+        """The kernel tries one monitor at a time, and would wait 3 s for a dead one."""
+        monitors = image.live_monitors()
+        path = run("rbd", "map", *credentials(self.request), "--options", KERNEL_OPTIONS,
+                   *([f"--mon-host={monitors}"] if monitors else []), self.spec)
         entry = KERNEL_DEVICES / path.removeprefix("/dev/rbd")
         yield Device(path, (entry / "client_addr").read_text().strip())
 
@@ -42,7 +53,22 @@ class KernelMapper:
             with contextlib.suppress(FileNotFoundError):  # another disk is being unmapped
                 spec = "/".join((entry / name).read_text().strip() for name in ("pool", "name"))
                 if spec == self.spec:
-                    run("rbd", "unmap", *credentials(self.request), f"/dev/rbd{entry.name}")
+                    self.remove(entry.name)
+
+    def remove(self, number: str) -> None:
+        """udev may have the device open for a moment."""
+        control = max(KERNEL_DEVICES.parent.glob("remove*"))  # remove_single_major, if it exists
+        end = time.monotonic() + self.request.config.timeout_s
+        while True:
+            try:
+                control.write_text(number)
+                return
+            except OSError as error:
+                if error.errno != errno.EBUSY:
+                    raise
+                if time.monotonic() > end:
+                    raise Refusal(f"/dev/rbd{number} is still in use") from None
+            time.sleep(POLL_S)
 
     def grow(self) -> None:
         run("rbd", "resize", *credentials(self.request), "--no-progress",
@@ -59,6 +85,10 @@ class FuseMapper:
         self.request, self.mount_point = request, request.directory / "fuse"
         self.file = self.mount_point / request.image
 
+    def check(self) -> None:
+        if not shutil.which("rbd-fuse"):
+            raise Refusal("the kernel has no RBD driver; use Debian's kernel, or install rbd-fuse")
+
     def start(self) -> None:
         """rbd-fuse ignores a failed flush, and takes a failed read for the end of the file.
 
@@ -70,6 +100,7 @@ class FuseMapper:
             fuse = subprocess.Popen(
                 ["rbd-fuse", *credentials(self.request), "--rbd-cache=false",
                  "--rados-osd-op-timeout=0", "-f",
+                 *(f"--{name}={value}" for name, value in CLIENT_TIMERS.items()),
                  "-p", self.request.pool, "-r", self.request.image, self.mount_point],
                 stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
         end = time.monotonic() + self.request.config.timeout_s
@@ -103,6 +134,7 @@ class FuseMapper:
             run("umount", "--no-canonicalize", self.mount_point,
                 accepted=(0, UMOUNT_FAILED) if time.monotonic() < end else (0,))
             time.sleep(POLL_S)
+        remove_mount_point(self.mount_point)
 
     def grow(self) -> None:
         os.truncate(self.file, self.request.size_bytes)

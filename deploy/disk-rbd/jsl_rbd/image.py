@@ -20,6 +20,11 @@ from .system import Refusal
 
 FENCE_S = 20 * 365 * 86400.0  # Ceph's default is an hour, and a frozen machine may return later
 FULL_TRY = 64  # a flag of librados: fail on a full pool instead of waiting
+# With Ceph's defaults, a client can wait 10 s for the news that a server is down, and 30 s for a
+# monitor that has died.
+CLIENT_TIMERS = {"objecter_timeout": "0.5", "objecter_tick_interval": "0.5",
+                 "mon_client_hunt_interval": "1", "mon_client_ping_interval": "1",
+                 "mon_client_ping_timeout": "3"}
 LABEL_MAX_BYTES = 65536
 SWAPS_MAX = 20
 STATES = {"creating": "has no file system yet; create the disk again",
@@ -127,6 +132,17 @@ class Image:
 
         self.update(change)
 
+    def live_monitors(self) -> str:
+        """The monitors of the quorum, in the form of mon_host. Empty if Ceph does not tell."""
+        status, output, _ = self.cluster.mon_command(json.dumps({"prefix": "quorum_status"}), b"")
+        if status != 0:
+            return ""
+        quorum = json.loads(output)
+        lists = (",".join(f"{address['type']}:{address['addr']}"
+                          for address in monitor["public_addrs"]["addrvec"])
+                 for monitor in quorum["monmap"]["mons"] if monitor["rank"] in quorum["quorum"])
+        return ",".join(f"[{addresses}]" for addresses in lists)
+
     # ---- the image
 
     def exists(self) -> bool:
@@ -169,7 +185,7 @@ def connect_cluster(request: Request) -> Any:
     timeouts = "client_mount_timeout", "rados_mon_op_timeout", "rados_osd_op_timeout"
     try:
         cluster = rados.Rados(conffile=config.ceph_conf, rados_id=config.ceph_user,
-                              conf=dict.fromkeys(timeouts, str(config.timeout_s)))
+                              conf=CLIENT_TIMERS | dict.fromkeys(timeouts, str(config.timeout_s)))
         cluster.connect()
     except rados.Error as error:
         raise Refusal(f"cannot connect to Ceph: {error}; check the monitors in {config.ceph_conf} "
@@ -177,15 +193,26 @@ def connect_cluster(request: Request) -> Any:
     return cluster
 
 
-@contextlib.contextmanager
-def connect(request: Request) -> Iterator[Image]:
-    cluster = connect_cluster(request)
-    try:
-        if not cluster.pool_exists(request.pool):
-            raise Refusal(f"Ceph has no pool {request.pool}; create it with: ceph osd pool create")
-        with cluster.open_ioctx(request.pool) as pool:
-            yield Image(request, cluster, pool)
-    except (rados.OSError, rbd.OSError) as error:
-        raise Refusal(explain(request, error)) from None
-    finally:
-        cluster.shutdown()
+class Session:
+    """The steps of a request share one connection, which the first of them makes."""
+
+    def __init__(self, request: Request) -> None:
+        self.request = request
+        self.cluster: Any = None
+
+    @contextlib.contextmanager
+    def image(self) -> Iterator[Image]:
+        request = self.request
+        self.cluster = self.cluster or connect_cluster(request)
+        try:
+            if not self.cluster.pool_exists(request.pool):
+                raise Refusal(f"Ceph has no pool {request.pool}; create it with: "
+                              "ceph osd pool create")
+            with self.cluster.open_ioctx(request.pool) as pool:
+                yield Image(request, self.cluster, pool)
+        except (rados.OSError, rbd.OSError) as error:
+            raise Refusal(explain(request, error)) from None
+
+    def close(self) -> None:
+        if self.cluster:
+            self.cluster.shutdown()

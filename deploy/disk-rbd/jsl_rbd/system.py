@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Runs the programs of the system, and reads its table of mounts."""
 
+import contextlib
 import subprocess
 from pathlib import Path
 
@@ -24,3 +25,9 @@ def source_of(mount_point: Path) -> str | None:
         if words[1:2] == [str(mount_point)]:
             return words[0]
     return None
+
+
+def remove_mount_point(mount_point: Path) -> None:
+    """This also ends the copies of the mount in namespaces that umount has not reached."""
+    with contextlib.suppress(FileNotFoundError):
+        mount_point.rmdir()

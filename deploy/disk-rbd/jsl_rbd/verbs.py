@@ -5,14 +5,17 @@ import contextlib
 import fcntl
 import os
 import pwd
+import uuid
 from typing import Iterator
 
 from .device import Device, FuseMapper, mapper
-from .image import STATES, Image, Label, connect
+from .image import STATES, Image, Label, Session
 from .request import Request
-from .system import Refusal, run, source_of
+from .system import Refusal, remove_mount_point, run, source_of
 
-MOUNT_OPTIONS = "nosuid,nodev,errors=remount-ro"
+# With _netdev, systemd unmounts what is left at a shutdown before it stops Ceph and the network.
+MOUNT_OPTIONS = "nosuid,nodev,errors=remount-ro,_netdev"
+EXT4_UUID_OFFSET = 1024 + 0x68
 BLKID_FOUND_NOTHING = 2
 E2FSCK_CORRECTED = 1
 
@@ -22,6 +25,7 @@ class Disk:
         self.request, self.mount_point = request, request.directory / "mount"
         self.data = self.mount_point / "data"  # the user cannot replace it with a link
         self.note = request.directory / "attachment"  # "EPOCH ADDRESS" of its client
+        self.session = Session(request)
 
     # ---- steps
 
@@ -39,7 +43,7 @@ class Disk:
         before, fuse = self.attachment(), FuseMapper(self.request)
         if not before[1] or source_of(fuse.mount_point) is None:
             return
-        with contextlib.suppress(Refusal), connect(self.request) as image:
+        with contextlib.suppress(Refusal), self.session.image() as image:
             if before[1] not in image.label().clients and self.attachment() == before:
                 fuse.abort()
 
@@ -48,6 +52,7 @@ class Disk:
         _, address = self.attachment()
         if source_of(self.mount_point) is not None:
             run("umount", "--no-canonicalize", self.mount_point)
+        remove_mount_point(self.mount_point)
         mapper(self.request).unmap()
         self.note.unlink(missing_ok=True)
         return address
@@ -68,6 +73,11 @@ class Disk:
             raise
 
     def has_file_system(self, image: Image, device: Device) -> bool:
+        """blkid reads many places, each with a round trip to Ceph, so it comes second."""
+        own = uuid.UUID(self.request.file_system_uuid).bytes
+        with open(device.path, "rb") as content:
+            if os.pread(content.fileno(), len(own), EXT4_UUID_OFFSET) == own:
+                return True
         found = run("blkid", "--probe", "--output", "export", device.path,
                     accepted=(0, BLKID_FOUND_NOTHING)).splitlines()
         if found and not {"TYPE=ext4", f"UUID={self.request.file_system_uuid}"} <= set(found):
@@ -102,12 +112,13 @@ class Disk:
     # ---- verbs
 
     def check(self) -> None:
-        with connect(self.request) as image:
+        mapper(self.request).check()
+        with self.session.image() as image:
             image.find_label()
 
     def create(self) -> None:
         """It is fenced like an owner, so a late attempt cannot format a disk that is in use."""
-        with connect(self.request) as image:
+        with self.session.image() as image:
             if image.find_label() is None:
                 image.swap(Label(), None)
             state = image.label().state
@@ -123,7 +134,7 @@ class Disk:
             image.confirm("ready", [])
 
     def attach(self) -> None:
-        with connect(self.request) as image:
+        with self.session.image() as image:
             label = image.label()
             image.check_epoch(label)  # before the release of a newer attachment on this machine
             if not self.is_attached(label):
@@ -133,11 +144,11 @@ class Disk:
 
     def detach(self) -> None:
         if self.attachment()[0] <= self.request.epoch and (address := self.release()):
-            with contextlib.suppress(Refusal), connect(self.request) as image:
+            with contextlib.suppress(Refusal), self.session.image() as image:
                 image.forget(address)
 
     def resize(self) -> None:
-        with connect(self.request) as image:
+        with self.session.image() as image:
             path, size_bytes = source_of(self.mount_point), image.size_bytes()
             if path is None or not self.is_attached(image.label()):
                 raise Refusal(f"only the owner of {image} can resize it")
@@ -150,7 +161,7 @@ class Disk:
 
     def delete(self) -> None:
         """The label stays, so that a late attempt cannot bring the image back."""
-        with connect(self.request) as image:
+        with self.session.image() as image:
             if image.find_label() is None:
                 return
             clients = image.raise_epoch(*STATES)
@@ -171,7 +182,8 @@ def carry_out(request: Request) -> str:
     disk = Disk(request)
     request.directory.mkdir(parents=True, exist_ok=True)
     disk.abort_fenced_client()
-    with open(os.open(request.directory / "lock", os.O_CREAT, 0o600)) as lock:
+    with (contextlib.closing(disk.session),
+          open(os.open(request.directory / "lock", os.O_CREAT, 0o600)) as lock):
         try:
             if request.verb != "check":
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)

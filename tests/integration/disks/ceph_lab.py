@@ -78,7 +78,7 @@ class Machine:
                         directory=str(self.dir), user="nobody") | settings
         self.conf.write_text("".join(f"{k} = {json.dumps(v)}\n" for k, v in settings.items()))
         self.service = Process(
-            ["systemd-socket-activate", "--accept", "--inetd", "--listen", self.socket,
+            ["systemd-socket-activate", "--listen", self.socket,
              "/usr/bin/python3", "-B", "-m", "jsl_rbd", self.conf], self.dir / "log", cwd=DRIVER,
             env={"PATH": f"{self.bin}:/usr/sbin:/usr/bin"})
         wait_for("the service", self.socket.exists)

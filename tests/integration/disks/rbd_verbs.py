@@ -87,8 +87,9 @@ class Case(unittest.TestCase):
     def attempt(self, epoch: int) -> Any:
         """Lets the test take the steps of a driver one by one."""
         line = json.dumps(self.variables(epoch)).encode()
-        return self.enterContext(
-            image.connect(request.parse(request.read_config(first.conf), line)))
+        session = image.Session(request.parse(request.read_config(first.conf), line))
+        self.addCleanup(session.close)
+        return self.enterContext(session.image())
 
     def exported(self) -> Path:
         copy = ceph.dir / secrets.token_hex(4)
@@ -119,6 +120,17 @@ class Ownership(Case):
         self.assertEqual(os.statvfs(data).f_flag & flags, flags)
         self.assertEqual(ceph.blocklist(), fenced)
         self.assert_stored("ab")
+
+    def test_a_private_copy_of_the_mount_does_not_keep_the_disk(self) -> None:
+        self.new_rows(first, 1)
+        holder = self.enterContext(subprocess.Popen(
+            ["unshare", "--mount", "sh", "-c", "echo; read -r _"],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE))
+        assert holder.stdout
+        holder.stdout.readline()
+        self.ok(first, "detach", 1)
+        self.assertNotIn(self.disk, Path(f"/proc/{holder.pid}/mounts").read_text())
+        self.assert_stored("a")
 
     def test_a_busy_owner_is_fenced_and_loses_no_synced_row(self) -> None:
         def write(rows: Path) -> None:
@@ -160,7 +172,7 @@ class Ownership(Case):
 
     def test_an_attempt_that_continues_after_the_next_takeover_does_no_harm(self) -> None:
         self.new_rows(second, 1)
-        for epoch, program in (2, "losetup"), (4, "blkid"), (6, "e2fsck"), (8, "mount"):
+        for epoch, program in (2, "rbd-fuse"), (4, "losetup"), (6, "e2fsck"), (8, "mount"):
             with self.delayed("attach", epoch, before=program):
                 self.refuses("still running", first, "detach", epoch)
                 rows = self.ok(second, "attach", epoch + 1) / "rows"
