@@ -26,7 +26,6 @@ EXTRA_DIST = README COPYING NEWS .clang-format .prettierrc.json bootstrap check.
 	deploy/kubernetes/ingress/gateway.conf deploy/kubernetes/httproute/gateway.conf \
 	deploy/kubernetes/httproute/kustomization.yaml deploy/kubernetes/httproute/httproute.yaml \
 	deploy/kubernetes/volumes/kustomization.yaml deploy/nginx.conf deploy/prometheus-rules.yml
-EXTRA_DIST += $(wildcard $(srcdir)/deploy/disk-rbd/*.py $(srcdir)/deploy/disk-rbd/*/*.py)
 
 # make dist gives the same bytes each time: files in one order, of one owner and
 # mode, and of the time of the commit, or of the tarball that they came from (which may
@@ -48,6 +47,7 @@ include $(srcdir)/doc/Makefile.inc
 include $(srcdir)/man/Makefile.inc
 include $(srcdir)/systemd/Makefile.inc
 include $(srcdir)/deploy/setup/Makefile.inc
+include $(srcdir)/deploy/disk-rbd/Makefile.inc
 include $(srcdir)/tests/Makefile.inc
 include $(srcdir)/examples/Makefile.inc
 include $(srcdir)/bench/Makefile.inc

@@ -1,6 +1,6 @@
 # The manual pages of the programs.
-dist_man_MANS += %D%/jsl-client.1 %D%/jsl-gateway.8 %D%/jsl-peer.8 %D%/jsl-setup.8 \
-	%D%/jsl.conf.5
+dist_man_MANS += %D%/jsl-client.1 %D%/jsl-disk-rbd.8 %D%/jsl-gateway.8 %D%/jsl-peer.8 \
+	%D%/jsl-setup.8 %D%/jsl.conf.5
 
 # The manual pages of libjsl. Each is made from the comments of a public header; libjsl.3 is
 # written by hand, and its date is that of all.

@@ -13,6 +13,8 @@ export CCACHE_DIR=/ccache CCACHE_DEPEND=1
 DEB_BUILD_OPTIONS='nocheck nostrip terse' DEB_CFLAGS_APPEND=-g0 \
 	dpkg-buildpackage -b -us -uc -a "$architecture" -Pnocheck
 rm ../libjsl-dev_*
+mkdir /out/optional
+mv ../jsl-disk-rbd_* /out/optional
 mv ../*.deb /out
 
 eval "./configure -q $(./config.status --config) --enable-tests"

@@ -79,7 +79,7 @@ class System:
 
     @cached_property
     def packages(self) -> Path:
-        """A directory with the packages, and with the C tests in tests.tar."""
+        """A directory with the packages, jsl-disk-rbd in optional/, and C tests in tests.tar."""
         def build(directory: Path) -> None:
             with tempfile.TemporaryDirectory(dir="/var/tmp") as tree:
                 output_of("tar", "-xf", self.builder(), "-C", tree)
@@ -122,5 +122,6 @@ class System:
 
 DEBIAN_12 = System("bookworm", "amd64", ("amd64",))
 DEBIAN_13 = System("trixie", "amd64", ("amd64",))
+DEBIAN_12_RBD = System("bookworm", "amd64", ("amd64",), ("ceph-common",))
 ARM64 = System("trixie", "arm64", ("arm64", "arm64-16k"), ("openjdk-25-jdk-headless",),
                (*KERNEL_TESTS, "tests/unit/test_"))

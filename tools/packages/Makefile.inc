@@ -13,6 +13,8 @@ debian_files = \
 	debian/jsl-common.postinst \
 	debian/jsl-common.postrm \
 	debian/jsl-common.prerm \
+	debian/jsl-disk-rbd.install \
+	debian/jsl-disk-rbd.postinst \
 	debian/jsl-gateway.default \
 	debian/jsl-gateway.install \
 	debian/jsl-gateway.lintian-overrides \

@@ -12,6 +12,7 @@
 #  - An upgrade that fails on a full disk can be completed.
 #  - The commands of doc/operations/production.md work (production.sh).
 #  - So do the commands of doc/operations/cluster.md, on three machines (machines.sh).
+#  - So do the commands of doc/guides/disks.md, with Ceph and jsl-disk-rbd (disks.sh).
 #  - New machines restore the volume of a lost one (disaster.sh).
 #  - Restarts and upgrades of one machine fail no short request (restarts.sh).
 #
@@ -71,7 +72,7 @@ stage() {
 # needed: prints the names of the packages that ours depend on, and that the tests need.
 needed() {
 	for deb in "$debs"/*.deb "$old"/*.deb; do
-		dpkg-deb -f "$deb" Depends
+		case $deb in */jsl-disk-rbd_*) ;; *) dpkg-deb -f "$deb" Depends ;; esac
 	done | tr ',' '\n' | sed 's/|.*//; s/(.*//; s/ //g' | grep -v 'jsl' | sort -u
 	echo apparmor curl gcc jq libc6-dev libzstd-dev pkgconf zlib1g-dev
 }
@@ -109,6 +110,11 @@ booted() {
 	compare "purged with systemd:" "$(wc -l <"$tmp/new")"
 }
 
+if needed | grep -E 'ceph|python|rados|rbd'; then
+	echo "FAILED: only jsl-disk-rbd may depend on Ceph or Python"
+	exit 1
+fi
+
 say "A clean $suite"
 if [ -n "$kept" ] && [ -d "$kept" ]; then
 	cp -a "$kept" "$tree"
@@ -120,10 +126,11 @@ mkdir -p "$tree/root/jsl/tests" "$tree/root/jsl/debs" "$tree/root/jsl/old"
 cp "$here/in_tree.sh" "$here/upgraded.sh" "$src/tests/integration/compiled.c" "$tree/root/jsl"
 cp "$src"/debian/tests/* "$tree/root/jsl/tests"
 for deb in "$debs"/*.deb; do
-	case $deb in *-dbgsym_*) continue ;; esac
+	case $deb in *-dbgsym_* | */jsl-disk-rbd_*) continue ;; esac
 	cp "$deb" "$tree/root/jsl/debs"
 done
 cp "$old"/*.deb "$tree/root/jsl/old"
+rm -f "$tree"/root/jsl/old/jsl-disk-rbd_*
 boot /bin/true
 stage root list | sort >"$tmp/before"
 
@@ -157,6 +164,8 @@ say "The loss of that machine"
 "$here/disaster.sh" "$tree" "$tree/root/jsl/debs"
 say "Three machines"
 "$here/machines.sh" "$tree" "$tree/root/jsl/debs"
+say "A replicated disk"
+"$here/disks.sh" "$tree" "$debs"
 say "Restarts of one machine under load"
 "$here/restarts.sh" "$tree" "$tree/root/jsl/debs"
 say "The packages pass on $suite"

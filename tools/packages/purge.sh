@@ -21,7 +21,7 @@ start() {
 	mount -t tmpfs none "$root"
 	cd "$root"
 	mkdir bin
-	printf '#!/bin/sh\n' >bin/getent
+	printf '#!/bin/sh\n' | tee bin/getent >bin/groupdel
 	printf '#!/bin/sh\nrm %s/user\n' "$root" >bin/userdel
 	chmod +x bin/*
 	sed -E "s#/(etc|run|var)/#$root&#g" "$JSL_SRC/debian/jsl-common.postrm" >bin/postrm
