@@ -6,6 +6,7 @@ dist_docguides_DATA = \
 	%D%/guides/console.md \
 	%D%/guides/console.png \
 	%D%/guides/diagnostics.md \
+	%D%/guides/disks.md \
 	%D%/guides/files.md \
 	%D%/guides/frameworks.md \
 	%D%/guides/functions.md \
