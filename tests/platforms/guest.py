@@ -161,7 +161,7 @@ class Guest:
 
 
 @contextmanager
-def booted(*systems: System) -> Iterator[list[Guest]]:
+def booted(*systems: System, real_time: bool = False) -> Iterator[list[Guest]]:
     """Boots a guest for each of up to three systems."""
     if os.geteuid() != 0 or platform.machine() != "x86_64":
         skip("building the guests needs root on x86-64")
@@ -172,7 +172,7 @@ def booted(*systems: System) -> Iterator[list[Guest]]:
     output_of("ip", "link", "add", "switch", "up", "type", "bridge")
     output_of("ip", "address", "add", "10.0.0.1/24", "dev", "switch")
     with tempfile.TemporaryDirectory(prefix="jsl-guests.", dir="/var/tmp") as directory:
-        guests = [Guest(system, n, Path(directory, str(n)), real_time=len(systems) > 1)
+        guests = [Guest(system, n, Path(directory, str(n)), real_time or len(systems) > 1)
                   for n, system in enumerate(systems, 1)]
         for guest in guests:
             guest.power_on()

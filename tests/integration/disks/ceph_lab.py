@@ -5,12 +5,26 @@ import json
 import os
 import signal
 import subprocess
+import sys
+import tempfile
 import uuid
 from pathlib import Path
 
-from fixture import SOURCE, WAIT_S, Process, wait_for
+from fixture import SOURCE, WAIT_S, Process, skip, wait_for
 
 DRIVER = SOURCE / "deploy/disk-rbd"
+
+
+def isolate() -> None:
+    """Restarts the test in namespaces that no mount and no stalled process outlives."""
+    if os.getuid() != 0 or not all(map(os.path.exists, ["/dev/fuse", "/dev/loop-control"])):
+        skip("this test needs root, FUSE and loop devices")
+    if os.getpid() != 1:
+        with tempfile.TemporaryDirectory(prefix="jsl-ceph.") as directory:
+            os.chmod(directory, 0o755)
+            sys.exit(subprocess.call(
+                ["unshare", "--pid", "--kill-child", "--mount-proc", *sys.argv],
+                env=os.environ | {"TMPDIR": directory}))
 
 
 class Ceph:

@@ -11,15 +11,14 @@ import pwd
 import secrets
 import subprocess
 import sys
-import tempfile
 import time
 import unittest
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from pathlib import Path
 from typing import Any, Iterator
 
-from ceph_lab import DRIVER, Ceph, Machine
-from fixture import WAIT_S, enter_network_namespace, skip, wait_for
+from ceph_lab import DRIVER, Ceph, Machine, isolate
+from fixture import WAIT_S, enter_network_namespace, wait_for
 
 sys.path.append(str(DRIVER))
 
@@ -293,13 +292,7 @@ class BadInput(Case):
         self.refuses("the pool jsl is full", first, "create")
 
 
-if os.getuid() != 0 or not all(map(os.path.exists, ["/dev/fuse", "/dev/loop-control"])):
-    skip("this test needs root, FUSE and loop devices")
-if os.getpid() != 1:
-    # No mount and no stalled process outlives these namespaces.
-    with tempfile.TemporaryDirectory(prefix="jsl-ceph.") as directory:
-        sys.exit(subprocess.call(["unshare", "--pid", "--kill-child", "--mount-proc", *sys.argv],
-                                 env=os.environ | {"TMPDIR": directory}))
+isolate()
 enter_network_namespace()
 with contextlib.ExitStack() as stack:
     ceph = Ceph(Path(os.environ["TMPDIR"]))
