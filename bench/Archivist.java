@@ -12,8 +12,8 @@ import java.sql.SQLException;
 import java.util.SplittableRandom;
 
 /**
- * The server of volumes.py. It opens a SQLite database in the directory DATA at startup, and closes
- * it at shutdown. A path names some work in that directory, and the query is its amount.
+ * The server of volumes.py and disks.py. It opens a SQLite database in the directory DATA at
+ * startup, and closes it at shutdown. A path names some work there, and the query is its amount.
  */
 public class Archivist {
 	private static final Path DATA = Path.of(System.getenv("DATA"));
@@ -54,6 +54,8 @@ public class Archivist {
 
 		switch (x.getRequestURI().getPath()) {
 		case "/commit" -> result = Double.toString(commitsPerSecond(amount));
+		case "/commit-one" -> commitOne();
+		case "/query" -> result = Double.toString(queriesPerSecond(amount));
 		case "/append" -> append(amount);
 		case "/change" -> change(amount);
 		case "/keep-changing" -> new Thread(() -> keepChanging(amount)).start();
@@ -80,6 +82,30 @@ public class Archivist {
 			throw new IOException(e);
 		}
 		return commits * 1e9 / (System.nanoTime() - began);
+	}
+
+	private static void commitOne() throws IOException {
+		try (var statement = database.createStatement()) {
+			statement.execute("insert into notes values (randomblob(100))");
+		} catch (SQLException e) {
+			throw new IOException(e);
+		}
+	}
+
+	/** Each query is a transaction of its own, and reads one of the first hundred rows. */
+	private static double queriesPerSecond(int seconds) throws IOException {
+		long began = System.nanoTime();
+		int queries = 0;
+
+		try (var select = database.prepareStatement("select text from notes where rowid = ?")) {
+			for (; System.nanoTime() - began < seconds * 1e9; queries++) {
+				select.setInt(1, queries % 100 + 1);
+				select.executeQuery().close();
+			}
+		} catch (SQLException e) {
+			throw new IOException(e);
+		}
+		return queries * 1e9 / (System.nanoTime() - began);
 	}
 
 	private static byte[] randomBytes(int count) {

@@ -14,6 +14,7 @@ bench_peers = \
 	%D%/append_etcd.go \
 	%D%/append_zookeeper.c \
 	%D%/cached.py \
+	%D%/disks.py \
 	%D%/dispatch.h \
 	%D%/dispatch.py \
 	%D%/dispatch_gearman.c \
@@ -73,7 +74,7 @@ bench-failover bench-idle bench-members: all $(bench_node)
 bench-append: all $(bench_append)
 bench-dispatch: all $(bench_dispatch)
 bench-files bench-functions bench-grading bench-java bench-junit bench-services bench-streams \
-bench-machine bench-volumes bench-wake bench-watch: all
+bench-disks bench-machine bench-volumes bench-wake bench-watch: all
 bench-jobs: all $(bench_jobs)
 bench-slow: all tests/integration/netns_hub$(EXEEXT)
 bench-http: all $(bench_http)
@@ -82,7 +83,7 @@ bench-http: BENCH_SCRIPT = cached
 BENCH_SCRIPT = $(@:bench-%=%)
 bench-append bench-dispatch bench-failover bench-files bench-functions bench-grading \
 bench-http bench-idle bench-java bench-jobs bench-junit bench-members bench-services \
-bench-machine bench-slow bench-streams bench-volumes bench-wake bench-watch:
+bench-disks bench-machine bench-slow bench-streams bench-volumes bench-wake bench-watch:
 	@$(AM_TESTS_ENVIRONMENT) \
 	command -v python3 >/dev/null || { echo "skipped: no python3"; exit 0; }; \
 	$(python_env) python3 $(srcdir)/bench/$(BENCH_SCRIPT).py $(BENCH_ARGS)
@@ -97,4 +98,4 @@ clean-bench:
 .PHONY: bench bench-append bench-dispatch bench-failover bench-files bench-functions \
 	bench-grading bench-http bench-idle bench-java bench-jobs bench-junit bench-members \
 	bench-machine bench-services bench-slow bench-streams bench-wake bench-watch \
-	bench-console bench-volumes clean-bench
+	bench-console bench-disks bench-volumes clean-bench

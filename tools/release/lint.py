@@ -54,7 +54,7 @@ def mypy() -> Iterator[Check]:
     bench = [source for source in sources if source.startswith("bench/")]
     others = [source for source in sources if source not in bench]
     yield Check([*command, "--strict", *others], others)
-    yield Check(["env", "MYPYPATH=tests/lib", *command, *bench], sources)
+    yield Check(["env", "MYPYPATH=tests/lib:tests/integration/disks", *command, *bench], sources)
 
 
 def shellcheck() -> Iterator[Check]:
