@@ -229,6 +229,13 @@ START_TEST(a_disk_with_recorded_or_unclaimed_volumes_stays)
 }
 END_TEST
 
+static void send_now(struct sim_draft *d, int *code)
+{
+	*code = PENDING;
+	sim_send(GATEWAY, d, 0, keep_code, code);
+	PASS(20);
+}
+
 /* The leader checks both requests before it has applied either. */
 static void race(bool deletes_first)
 {
@@ -237,10 +244,10 @@ static void race(bool deletes_first)
 	begin_with_safe();
 	sim.sync_us = MS(700);
 	if (deletes_first)
-		launch(on_disk(KIND(DELETE_DISK)), &deletion);
-	launch(on_safe(mount_as(NULL, "f")), &deployment);
+		send_now(on_disk(KIND(DELETE_DISK)), &deletion);
+	send_now(on_safe(mount_as(NULL, "f")), &deployment);
 	if (!deletes_first)
-		launch(on_disk(KIND(DELETE_DISK)), &deletion);
+		send_now(on_disk(KIND(DELETE_DISK)), &deletion);
 	PASS(20000);
 	ck_assert_int_eq(deletion, deletes_first ? CODE(OK) : CODE(DISK_CONFLICT));
 	ck_assert_int_eq(deployment == CODE(OK), !deletes_first);
