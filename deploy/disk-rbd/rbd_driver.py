@@ -26,6 +26,9 @@ def main() -> None:
         sys.exit(f"usage: {sys.argv[0]} check|create|attach|detach|resize|delete")
     try:
         reply = ask(sys.argv[1])
+    except PermissionError:
+        sys.exit(f"cannot reach the service at {SOCKET}, which admits only the group jsl-disks; "
+                 "give the peer's unit SupplementaryGroups=jsl-disks")
     except OSError as error:
         sys.exit(f"cannot reach the service at {SOCKET}: {error.strerror}; check that it runs")
     except ValueError:

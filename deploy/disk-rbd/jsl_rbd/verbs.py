@@ -97,9 +97,10 @@ class Disk:
         self.mount_point.chmod(0o755)
 
     def format(self, device: Device) -> None:
+        """A new image reads as zeros, so the kernel need not clear 1/64 of it after the mount."""
         template = self.request.directory / "template"
         (template / self.data.name).mkdir(0o700, parents=True, exist_ok=True)
-        run("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard",
+        run("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard,assume_storage_prezeroed=1",
             "-U", self.request.file_system_uuid, "-d", template, device.path)
 
     def mount(self, image: Image, device: Device) -> None:
