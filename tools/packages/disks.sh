@@ -31,7 +31,7 @@ entry=1 # the machine that gets the requests
 rows=0
 
 page() { on "$1" /root/jsl/disks_page.sh "${@:2}"; }
-on_each() { for n in 1 2 3; do page $n "$@"; done; }
+on_each() { local n && for n in 1 2 3; do page "$n" "$@"; done; }
 client() { page $entry client "$@"; }
 call() { on $entry curl -fsS -m 90 "http://127.0.0.1:8888/fn/wiki/$1"; }
 owner() { client disk safe --json | jq -e 'select(.state == "ready").worker'; }
@@ -75,6 +75,7 @@ add_machine() {
 }
 
 ceph_is_healthy() { on $entry timeout 20 ceph health detail | tee /dev/stderr | grep -qx HEALTH_OK; }
+is_empty() { client disk safe --json | jq -e '.volumes == []'; }
 has_standby() { client disk safe --json | jq -e .standby && client health | grep -x ok; }
 
 await_health() {
@@ -99,6 +100,7 @@ ceph_is_set_up() {
 		cp -p "$machines"/1/tree/etc/ceph/ceph.{conf,client.admin.keyring} "$machines/$n/tree/etc/ceph"
 	done
 	on_each follow 'Start the monitors'
+	on 1 ceph config set mon mon_data_avail_warn 1 # the test's disk may be nearly full
 	on_each follow 'Add the partitions'
 	page 1 follow 'Create the pool and its user'
 	page 1 follow 'Shorten the timers'
@@ -163,6 +165,8 @@ a_killed_machine_loses_no_row() {
 }
 
 the_disk_and_the_driver_leave_nothing() {
+	page $entry delete_volume
+	wait_for "the deletion of the volume" is_empty
 	page $entry delete_disk
 	on_each purge_driver
 }

@@ -104,10 +104,13 @@ count_fences() {
 	ceph osd dump -f json | jq "[.blocklist[] | select(.[:4] | tonumber > $(date +%Y) + 10)] | length"
 }
 
-delete_disk() {
+delete_volume() {
 	fails_with wiki operate 'Delete a disk' --yes
 	client undeploy wiki
 	client volume wiki delete --yes
+}
+
+delete_disk() {
 	operate 'Delete a disk' --yes
 	[ -z "$(rbd --id jsl ls jsl)" ]
 }
@@ -115,7 +118,8 @@ delete_disk() {
 purge_driver() {
 	is_detached
 	apt-get purge jsl-disk-rbd >/dev/null
-	[ -z "$(find /etc /lib/systemd /usr/libexec /usr/share/jsl $socket -name '*disk-rbd*' 2>/dev/null)" ]
+	[ -z "$(find /etc /lib/systemd /usr/libexec /usr/share/jsl -name '*disk-rbd*')" ]
+	[ ! -e $socket ]
 	[ "$(systemctl is-active jsl-disk-rbd jsl-peer | xargs)" = 'inactive active' ]
 }
 
