@@ -18,7 +18,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
-from fixture import SOURCE, Cluster, expect, same
+from fixture import BIN, SOURCE, Cluster, expect, same
 from guest import booted, eventually, say
 from installation import SLOW_SETTINGS, SlowClient, upload_packages
 from systems import DEBIAN_12_RBD, output_of
@@ -42,7 +42,8 @@ def start_outside() -> Cluster:
     driver.write_text(f"#!/bin/sh\nJSL_RBD_SOCKET={service.socket} "
                       f'exec {shutil.copy(DRIVER / "rbd_driver.py", cluster.dir)} "$@"\n')
     driver.chmod(0o755)
-    cluster.settings += (f'peer {GUEST} {{ address = "{guest.address}:8010"  vote = no }}\n'
+    cluster.settings += (f'peer {GUEST} {{ address = "{guest.address}:8010"  vote = no '
+                         'http = "127.0.0.1:8013" }\n'
                          f'disk-driver rbd {{ program = "{driver}" }}')
     cluster.peers[0].run_as_nobody()
     cluster.peers[0].token = cluster.gateway.token
@@ -50,6 +51,19 @@ def start_outside() -> Cluster:
     for secret in cluster.dir / "secret", cluster.dir / "peer-1.token":
         shutil.chown(secret, "nobody")
     return cluster.start()
+
+
+def deploy() -> Ledger:
+    """It is a jar, because an emulated Java compiler may not start within jsl's time limit."""
+    classes, jar = ceph.dir / "classes", ceph.dir / "ledger.jar"
+    output_of("javac", "--release", "17", "-d", classes,
+              SOURCE / "tests/integration/volumes/Ledger.java")
+    output_of("jar", "-cfe", jar, "Ledger", "-C", classes, ".")
+    output_of("env", f"JSL_TOKEN={cluster.gateway.token}", BIN / "jsl-client",
+              "-g", f"http://{cluster.gateway.http}", "deploy", "ledger", jar, "--server",
+              "--volume", "data", "--volume-mb", "8", "--volume-disk", "safe",
+              "--start-ms", "600000", "--", "only")
+    return Ledger(api, "ledger")
 
 
 def install_in_guest() -> None:
@@ -72,6 +86,19 @@ def install_in_guest() -> None:
         systemctl unmask --runtime jsl-peer
         systemctl start jsl-peer
         sync""", configuration.encode())
+
+
+def check_udev_rule() -> None:
+    """The rule of the guide gives Ceph its partition. The machines of disks.sh have no udev."""
+    guest.upload("/root", SOURCE / "doc/guides/disks.md")
+    same("the owner of a partition of Ceph", "ceph", guest.run("""
+        grep '^echo .*/etc/udev/' disks.md | sh >/dev/null
+        udevadm control --reload
+        echo 'bluestore block device' >partition
+        truncate -s 8M partition
+        loop=$(losetup --find --show partition)
+        udevadm settle
+        stat -c %U $loop"""))
 
 
 def disk() -> Any:
@@ -172,8 +199,9 @@ with booted(DEBIAN_12_RBD, real_time=True) as (guest,), ExitStack() as stack:
         await_owner(OUTSIDE)
         id = disk()["id"]
         mount = f"/run/jsl-disk-rbd/{id}/mount"
-        rows = Rows(Ledger(api, "ledger", volume_disk="safe", start_ms=600_000).release("only"))
+        rows = Rows(deploy())
         install_in_guest()
+        check_udev_rule()
         cut_power()
         pause()
         shut_down()
