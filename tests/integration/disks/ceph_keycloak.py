@@ -5,7 +5,7 @@
 """Keycloak on its own database keeps its users through a handover and a takeover on a real Ceph.
 
 It is deployed as in doc/guides/products.md. Keycloak never syncs its H2 file, so a user survives a
-death only after the kernel has written the file back. A handover keeps unsynced writes too.
+death only after the owner's next sync. A handover keeps unsynced writes too.
 """
 
 import os
@@ -21,6 +21,7 @@ from machines import restart_in_namespaces
 from rows_function import maven_build
 
 PASSWORD = secrets.token_hex(8)
+SYNC_S = 6  # five checks, and their duration
 USERS = "/admin/realms/master/users"
 COMMANDS = """
 keycloak/bin/kc.sh build --db=dev-file --health-enabled=true
@@ -62,12 +63,6 @@ def list_users(via: Server) -> set[str]:
     return {user["username"] for user in log_in(via).ok("GET", USERS).json}
 
 
-def await_writeback() -> None:
-    expiry, period = (int(Path(f"/proc/sys/vm/dirty_{name}_centisecs").read_text()) / 100
-                      for name in ("expire", "writeback"))
-    time.sleep(expiry + 3 * period)
-
-
 def main() -> None:
     distribution = next(maven_build("tests/apps/keycloak").glob("keycloak-*"))
     restart_in_namespaces()
@@ -81,7 +76,7 @@ def main() -> None:
         same("the users after the handover", {"admin", "ann"}, list_users(witness))
 
         add_user(witness, "bob")
-        await_writeback()
+        time.sleep(2 * SYNC_S)
         add_user(witness, "unsynced")
         owner.kill()
         began, users = time.monotonic(), list_users(witness)

@@ -4,12 +4,16 @@
 # test-needs: ext4
 """O3: a real file system that stalls or breaks harms nothing else on its worker."""
 
+import mmap
+import os
 import subprocess
 import unittest
 
 from disk_cluster import Disk, DiskCluster, Ledger
 from fixture import wait_for
 from loop_disk import LoopDisk, restart_in_mount_namespace
+
+KERNEL_DELAY_S = 30  # the default of vm.dirty_expire_centisecs
 
 restart_in_mount_namespace()
 # As under systemd, an unmount then also reaches the namespaces of the sandboxes.
@@ -42,6 +46,14 @@ class OneWorker(unittest.TestCase):
             subprocess.check_call(["fsfreeze", "--unfreeze", self.device.directory])
         self.assertEqual((write.finish().status, release.finish().status), (200, 201))
         self.assertEqual((self.shop.text(), self.shop.lines()), ("v2", ["first", "second"]))
+
+    def test_unsynced_writes_reach_the_device_before_the_kernel_would_write_them(self) -> None:
+        marker = os.urandom(32)
+        (self.device.directory / "unsynced").write_bytes(marker)
+        with (self.device.image.open("rb") as file,
+              mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as image):
+            wait_for("the sync", lambda: image.find(marker) >= 0, interval_s=1,
+                     timeout_s=KERNEL_DELAY_S - 2)
 
     def test_a_broken_file_system_is_attached_again(self) -> None:
         epoch = self.disk.view()["epoch"]

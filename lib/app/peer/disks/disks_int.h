@@ -44,6 +44,7 @@ struct peer_disk {
 	char dir[PATH_MAX];
 	uint32_t growing_gb, grown_gb;
 	uint64_t resize_us, probe_us; /* the earliest times */
+	unsigned probes;
 
 	/* Each disk has its own thread, so that a stalled one delays no other. */
 	struct jsl_threads *threads;

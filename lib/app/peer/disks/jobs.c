@@ -25,6 +25,9 @@
 #define CHECK_US	UINT64_C(60000000)
 #define CHECK_SOON_US	UINT64_C(5000000)
 
+/* Some applications never sync, and the kernel would wait for half a minute or more. */
+#define PROBES_PER_FLUSH 5
+
 /* A repeated text is not logged again. */
 static void note(const struct peer_disk *d, char kept[JSL_DISK_TEXT_MAX],
 		 const char *text)
@@ -84,6 +87,8 @@ static bool run_in_thread(struct jsl_task *task)
 {
 	struct peer_disk *d = jsl_container_of(task, struct peer_disk, task);
 
+	if (d->job == DISK_PROBE && ++d->probes % PROBES_PER_FLUSH == 0)
+		peer_volumes_flush(d->all->own, d->dir);
 	d->result = d->job == DISK_LOAD ? peer_volumes_load(d->volumes, d->dir, d->is_new)
 					: 0;
 	if (d->result == 0)

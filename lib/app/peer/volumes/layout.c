@@ -252,6 +252,16 @@ int volume_disk_check_writable(const char *dir)
 	return fd >= 0 || errno == EMFILE || errno == ENFILE ? 0 : -errno;
 }
 
+void volume_disk_flush(const char *dir, const char *home)
+{
+	jsl_autoclose int fd = open_dir(dir);
+	struct stat st, home_st;
+
+	if (fd >= 0 && fstat(fd, &st) == 0 &&
+	    (stat(home, &home_st) < 0 || st.st_dev != home_st.st_dev))
+		(void)syncfs(fd);
+}
+
 void volume_disk_close(struct volume_disk *disk)
 {
 	if (disk->dir != NULL && disk->lock_fd >= 0)

@@ -61,6 +61,8 @@ int volume_disk_recognize(struct volume_disk *disk, const char *dir, bool is_new
 uint64_t volume_disk_space(const char *dir);
 /** Fails if the disk in @dir has turned read-only or is gone. It writes nothing. */
 int volume_disk_check_writable(const char *dir);
+/** Syncs the file system of @dir, unless it also has the directory @home. */
+void volume_disk_flush(const char *dir, const char *home);
 /** Gives @disk a new id. After an error, that id lasts only until the worker stops. */
 int volume_disk_renew_id(struct volume_disk *disk);
 void volume_disk_close(struct volume_disk *disk);

@@ -92,6 +92,11 @@ int peer_volumes_probe(const char *dir, uint64_t *ret_available_bytes)
 	return volume_disk_check_writable(dir);
 }
 
+void peer_volumes_flush(const struct peer_volumes *own, const char *dir)
+{
+	volume_disk_flush(dir, own->disk.dir);
+}
+
 void peer_volumes_set_space(struct peer_volumes *all, uint64_t available_bytes)
 {
 	if (all->store != NULL &&

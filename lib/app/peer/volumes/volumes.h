@@ -83,6 +83,8 @@ struct peer_volumes *peer_volumes_new_on_disk(struct peer_volumes *own,
 int peer_volumes_load(struct peer_volumes *all, const char *dir, bool is_new);
 /** It blocks too. Returns 0, or -errno if the disk in @dir can no longer be written. */
 int peer_volumes_probe(const char *dir, uint64_t *ret_available_bytes);
+/** It blocks too. Syncs the disk in @dir, unless the file system is that of @own. */
+void peer_volumes_flush(const struct peer_volumes *own, const char *dir);
 void peer_volumes_set_space(struct peer_volumes *all, uint64_t available_bytes);
 void peer_volumes_open(struct peer_volumes *all);
 /** Pauses or resumes the instances. No step begins or continues meanwhile. */
