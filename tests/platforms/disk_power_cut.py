@@ -84,7 +84,7 @@ def install_in_guest() -> None:
         mv /etc/ceph/client.jsl.key /etc/ceph/ceph.client.jsl.keyring
         printf '[global]\\nmon_host = {DEAD_MONITOR}, {HOST}\\n' >/etc/ceph/ceph.conf
         systemctl unmask --runtime jsl-peer
-        systemctl start jsl-peer
+        systemctl enable --now jsl-peer
         sync""", configuration.encode())
 
 
