@@ -150,20 +150,27 @@ static void begin_instance_with_jar(struct instance *t)
 
 /* ---- JVMs ---- */
 
-START_TEST(a_background_start_may_take_five_minutes)
+static void expect_start_limit(unsigned limit_s, uint32_t compile_wall_ms)
 {
 	if (!begin_with("exec /bin/sleep 300", false))
 		return;
 	f.runner->host.can_background = true;
+	f.runner->host.limits.compile_wall_ms = compile_wall_ms;
 	jsl_runner_warm(f.runner, true);
 	pass(0);
-	pass(270);
+	pass(limit_s - 30);
 	ck_assert_ptr_null(find(is_any, JSL_POOL_ENDING));
 	pass(31);
 	ck_assert_ptr_nonnull(find(is_any, JSL_POOL_ENDING));
 	while (stats(&f).starts_failed == 0)
 		turn(&f);
 	end();
+}
+
+START_TEST(a_background_start_may_take_five_minutes_or_as_long_as_a_compilation)
+{
+	expect_start_limit(300, 10000);
+	expect_start_limit(400, 400000);
 }
 END_TEST
 
@@ -439,7 +446,8 @@ START_TEST(the_installation_check_gives_up_after_a_minute)
 }
 END_TEST
 
-SUITE_MAIN("runner_timeouts", a_background_start_may_take_five_minutes,
+SUITE_MAIN("runner_timeouts",
+	   a_background_start_may_take_five_minutes_or_as_long_as_a_compilation,
 	   a_compiler_with_jars_stays_ten_minutes_after_each_use,
 	   only_jvms_with_junit_expire_after_ten_minutes, unpacking_may_take_two_minutes,
 	   an_instance_may_take_a_minute_to_start, a_program_may_run_for_a_minute,

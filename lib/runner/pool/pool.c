@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/util.h"
 #include "runner/files/bundle.h"
 #include "runner/pool/pool.h"
 
@@ -20,6 +21,13 @@ enum {
 		600000, /* a JVM with a job's jars waits so long for its next job */
 	COMPILER_USES_MAX = 2000
 };
+
+/* An operator who allows long compilations has a slow machine. */
+static uint64_t start_ms(const struct jsl_runner__pool *pool, bool background)
+{
+	return jsl_max(background ? BACKGROUND_START_MS : START_MS,
+		       pool->host->limits.compile_wall_ms);
+}
 
 /* ---- lookups ---- */
 
@@ -275,8 +283,7 @@ static int add(struct jsl_runner__pool *pool, const struct jsl_runner__profile *
 		free(e);
 		return err;
 	}
-	jsl_runner__vm_set_deadline(e->vm, background ? BACKGROUND_START_MS : START_MS,
-				    JSL_STOP_START);
+	jsl_runner__vm_set_deadline(e->vm, start_ms(pool, background), JSL_STOP_START);
 	jsl_list_push_back(&pool->entries, &e->link);
 	stats->archived_starts += e->archived;
 	if (p->kind == JSL_VM_COMPILER)
@@ -331,7 +338,7 @@ void jsl_runner__pool_boost(struct jsl_runner__pool *pool,
 		if (!matches(e, p, JSL_POOL_STARTING) ||
 		    e->vm->priority == JSL_PRIORITY_NORMAL)
 			continue;
-		jsl_runner__vm_set_deadline(e->vm, START_MS, JSL_STOP_START);
+		jsl_runner__vm_set_deadline(e->vm, start_ms(pool, false), JSL_STOP_START);
 		jsl_runner__vm_set_priority(e->vm, JSL_PRIORITY_NORMAL);
 	}
 }
@@ -344,7 +351,7 @@ void jsl_runner__pool_warm_up(struct jsl_runner__pooled *e)
 	e->state = JSL_POOL_STARTING;
 	e->warmed_up = true;
 	e->started_us = jsl_now_us();
-	jsl_runner__vm_set_deadline(e->vm, START_MS, JSL_STOP_START);
+	jsl_runner__vm_set_deadline(e->vm, start_ms(e->pool, false), JSL_STOP_START);
 	jsl_runner__vm_write(e->vm);
 }
 
