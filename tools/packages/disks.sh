@@ -75,7 +75,6 @@ add_machine() {
 }
 
 ceph_is_healthy() { on $entry timeout 20 ceph health detail | tee /dev/stderr | grep -qx HEALTH_OK; }
-is_empty() { client disk safe --json | jq -e '.volumes == []'; }
 has_standby() { client disk safe --json | jq -e .standby && client health | grep -x ok; }
 
 await_health() {
@@ -166,7 +165,6 @@ a_killed_machine_loses_no_row() {
 
 the_disk_and_the_driver_leave_nothing() {
 	page $entry delete_volume
-	wait_for "the deletion of the volume" is_empty
 	page $entry delete_disk
 	on_each purge_driver
 }

@@ -11,8 +11,8 @@ import unittest
 from disk_cluster import Disk, DiskCluster, Ledger
 from fixture import BIN, wait_for
 
-cluster = DiskCluster(1, 'default-disk = "safe" driver-timeout-ms = 5000 snapshots = no').start()
-api, peer = cluster.gateway.client, cluster.peers[0]
+cluster = DiskCluster(1, 'default-disk = "safe" driver-timeout-ms = 5000 snapshots = no')
+api, peer = cluster.start().gateway.client, cluster.peers[0]
 safe = Disk(cluster).create()
 shop = Ledger(api, "shop", limits={"queue_wait_ms": 1000}).release("v1").add("first")
 
@@ -91,7 +91,6 @@ class Drivers(unittest.TestCase):
         api.ok("DELETE", "/functions/note")
         self.assertIn("1 volume, such as note", api.expect(409, "DELETE", disk.path)["detail"])
         api.ok("DELETE", "/volumes/note")
-        wait_for("the volume to go", lambda: not disk.view()["volumes"])
         self.assertTrue(device.exists())
         delete(disk)
         self.assertFalse(device.exists())

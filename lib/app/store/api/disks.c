@@ -324,12 +324,26 @@ static bool is_known_empty(const struct jsl_store *s, const Store__Disk *d)
 	       (report != NULL && report->unreadable == 0);
 }
 
+/* The owner will soon have removed one of its volumes. */
+static bool loses_a_volume(const struct jsl_store *s, const Store__Disk *d)
+{
+	for (size_t i = 0; i < s->state.volumes.n; i++) {
+		const Store__Volume *v = jsl_order_at(&s->state.volumes, i);
+
+		if (v->disk == d->id && jsl_volume_is_deleting(v))
+			return jsl_store__disk_worker(s, d->id) != NULL;
+	}
+	return false;
+}
+
 static void delete_disk(struct jsl_store *s, struct jsl_store_waiter *w, Store__Disk d)
 {
 	size_t n = 0;
 	jsl_autofree char **volumes = list_volumes(s, &d, &n);
 
-	if (n > 0) {
+	if (loses_a_volume(s, &d)) {
+		jsl_store__await_news(s, w, &s->session.volumes.waiters);
+	} else if (n > 0) {
 		jsl_store__refuse(s, w, CONFLICT,
 				  "the disk %s has %zu volume%s, such as %.64s; move or "
 				  "delete each of them first",
