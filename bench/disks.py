@@ -41,7 +41,7 @@ from volumes import CODE, POLL_S, print_medians, repeating, sqlite_jar
 sys.path.append(str(SOURCE / "tests/integration/disks"))
 try:
     from cluster_lab import POOL, Disk, Lab, Server
-    from machines import restart_in_namespaces
+    from namespace_hosts import restart_in_namespaces
 except ModuleNotFoundError:
     restart_with_system_python("python3-rados")
 

@@ -24,7 +24,7 @@ from typing import Iterator
 
 from cluster_lab import Damage, Disk, Lab, Server
 from fixture import CONNECTION_ERRORS, Failure, same, wait_for
-from machines import restart_in_namespaces
+from namespace_hosts import restart_in_namespaces
 from rows_function import Clients, Rows, libraries, upload_code
 
 STEPS = ["raise_epoch", "fence", "confirm", "mount", "give_to_user"]

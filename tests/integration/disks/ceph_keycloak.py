@@ -17,7 +17,7 @@ from pathlib import Path
 
 from cluster_lab import Disk, Lab, Server
 from fixture import BIN, WAIT_S, Client, same, wait_for
-from machines import restart_in_namespaces
+from namespace_hosts import restart_in_namespaces
 from rows_function import maven_build
 
 PASSWORD = secrets.token_hex(8)

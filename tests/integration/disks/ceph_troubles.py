@@ -12,7 +12,7 @@ from pathlib import Path
 
 from cluster_lab import POOL, Disk, Lab
 from fixture import paused, wait_for
-from machines import restart_in_namespaces
+from namespace_hosts import restart_in_namespaces
 from rows_function import Clients, Rows, deploy, libraries, upload_code
 
 STALL_S = 75  # longer than the periods of the driver's check and of the measurement of volumes
@@ -67,8 +67,8 @@ class Stall(unittest.TestCase):
 
 class BadInput(unittest.TestCase):
     def await_problem(self, name: str, text: str) -> None:
-        wait_for(f"the problem '{text}'", lambda: api.ok("GET", f"/disks/{name}").json,
-                 lambda disk: text in (disk.get("problem") or "") and disk["state"] != "ready")
+        wait_for(f"the problem '{text}'", lambda: api.ok("GET", f"/disks/{name}"),
+                 lambda r: text in (r.json.get("problem") or "") and r.json["state"] != "ready")
         wait_for("health to name it", lambda: api.send("GET", "/health").text,
                  lambda health: text in health)
 

@@ -19,7 +19,7 @@ import rados  # type: ignore
 
 from ceph_lab import DRIVER, Ceph
 from fixture import BUILD, WAIT_S, Client, Cluster, Failure, Node, Process, expect, wait_for
-from machines import NETWORKS, Host
+from namespace_hosts import NETWORKS, Host
 
 SOCKET, MOUNTS = "/run/jsl-disk-rbd.socket", "/run/jsl-disk-rbd"
 DOMAIN = "fn.localhost"

@@ -176,7 +176,7 @@ class Volumes(Case):
         ann = cluster.gateway.client.with_new_key("ann", hosting=True)
         (cluster.dir / "ann").write_text(ann.token)
         wiki = Ledger(ann, "wiki")
-        (cluster.dir / "Ledger.java").write_text(wiki.fields["source"])
+        (cluster.dir / "Ledger.java").write_text(str(wiki.fields["source"]))
         project = {"name": "wiki", "artifact": "Ledger.java", "server": True, "args": ["v1"],
                    "health_path": "/", "volume": "data", "volume_mb": 8, "volume_disk": "safe"}
         (cluster.dir / "jsl.json").write_text(json.dumps(project))

@@ -15,6 +15,8 @@ sys.path.append(str(Path(__file__).parents[1] / "volumes"))
 from ledger_function import Ledger  # noqa: E402
 from separate_disks import SeparateDisks  # noqa: E402
 
+__all__ = ["DRIVER", "Disk", "DiskCluster", "Ledger"]
+
 DRIVER = Path(__file__).resolve().with_name("copying_driver.sh")
 
 

@@ -22,8 +22,8 @@ subprocess.check_call(["mount", "--make-rshared", "/"])
 
 class OneWorker(unittest.TestCase):
     def setUp(self) -> None:
-        self.cluster = self.enterContext(DiskCluster(1, "snapshots = no")).start()
-        self.api = self.cluster.gateway.client
+        self.cluster = self.enterContext(DiskCluster(1, "snapshots = no"))
+        self.api = self.cluster.start().gateway.client
         self.device = LoopDisk(self.cluster.dir / "device", "200M")
         self.device.mount()
         self.addCleanup(self.device.unmount)

@@ -43,10 +43,10 @@ def without_majority(owner: Node) -> Iterator[None]:
 class Takeovers(unittest.TestCase):
     def setUp(self) -> None:
         cluster.start()
-        wait_for("a healthy cluster", lambda: api.retry("GET", "/health").json,
-                 lambda health: health["status"] == "ok")
+        wait_for("a healthy cluster", lambda: api.retry("GET", "/health"),
+                 lambda health: health.json["status"] == "ok")
         self.old = disk.owner()
-        wait_for("a standby", lambda: disk.view().get("standby"))
+        wait_for("a standby", disk.view, lambda d: "standby" in d)
         shop.await_rows(*rows)
         add(self._testMethodName)
 
@@ -127,7 +127,7 @@ class Takeovers(unittest.TestCase):
                     pass
             else:
                 leader.kill()
-                wait_for("the next leader", cluster.leader, lambda new, old=leader: new is not old)
+                wait_for("the next leader", cluster.leader, lambda new: new is not leader)
                 leader.start()
             add(f"election-{n}")
         after = [i["id"] for i in instances(cluster, "shop")], disk.view()["epoch"]
@@ -137,7 +137,7 @@ class Takeovers(unittest.TestCase):
         def compiles() -> float:
             return standby.client.metrics()["jsl_runner_compiles_total"]
 
-        standby = cluster.peers[disk.view()["standby"] - 1]
+        standby = cluster.peers[int(disk.view()["standby"]) - 1]
         wait_for("the compilation of shop", compiles)
         before = compiles()
         memo = disk.ledger("memo", source=SOURCE + "class Memo {}").release("v1")
@@ -181,7 +181,7 @@ class Takeovers(unittest.TestCase):
         self.assertEqual(blog.add("on-disk").volume()["disk"], "safe")
         move(worker=home.id)
         self.assertEqual((blog.lines(), blog.volume().get("disk")), (["local", "on-disk"], None))
-        wait_for("the old copy to go", lambda: disk.view()["volumes"] == ["shop"])
+        wait_for("the old copy to go", disk.view, lambda d: d["volumes"] == ["shop"])
 
 
 with cluster:

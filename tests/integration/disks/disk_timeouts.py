@@ -17,7 +17,8 @@ HANGING_HOOK = SOURCE.replace('append("hooks", args[0])',
 class Timeouts(unittest.TestCase):
     def test_a_hook_and_a_check_have_a_minute(self) -> None:
         cluster = self.enterContext(DiskCluster(volumes="snapshots = no",
-                                                settings="queue { drain-ms = 1000 }")).start()
+                                                settings="queue { drain-ms = 1000 }"))
+        cluster.start()
         disk = Disk(cluster).create()
         shop = disk.ledger("shop", source=HANGING_HOOK, shutdown_ms=600000).release("v1").add("a")
         old, new = disk.owner(), cluster.peers[disk.view()["standby"] - 1]
