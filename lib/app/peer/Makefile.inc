@@ -63,6 +63,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/volumes/check.c %D%/volumes/check.h \
 	%D%/volumes/layout.c %D%/volumes/layout.h \
 	%D%/volumes/listings.c \
+	%D%/volumes/lookup.c \
 	%D%/volumes/moves.c \
 	%D%/volumes/notify.c \
 	%D%/volumes/replicated.c \

@@ -304,9 +304,6 @@ bool host__hand_over(struct host *h, uint64_t now_us);
 void host__free_handovers(struct host *h);
 
 /* instances.c */
-/** Options without callbacks and a volume. They borrow @spec, which gets the limits. */
-struct jsl_instance_opts host__instance_opts(const struct jsl_version_settings *settings,
-					     struct jsl_spec *spec);
 void host__start(struct host *h, uint64_t now_us, const struct jsl_pool_action *a);
 void host__cut(const struct jsl_pool_action *a);
 void host__stop(const struct jsl_pool_action *a);
@@ -407,6 +404,9 @@ void host__observe(struct host *h);
 /** The settings of @e on this worker. Returns 0; -ENOMEM. */
 int host__find_settings(const struct host *h, const Store__Endpoint *e,
 			struct jsl_version_settings *ret);
+/** Options without callbacks and a volume. They borrow @spec, which gets the limits. */
+struct jsl_instance_opts host__instance_opts(const struct jsl_version_settings *settings,
+					     struct jsl_spec *spec);
 /** Describe the version @number to the pool, if the catalog has it. */
 void host__introduce(struct host *h, uint64_t now_us, uint64_t number);
 /** Describe all versions that the pool has or that have a minimum. */

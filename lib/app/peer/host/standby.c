@@ -38,6 +38,14 @@ static void on_end(void *arg, const struct jsl_result *why)
 	finish(arg);
 }
 
+/* The instance gets no call. */
+static void on_answer(void *arg, void *tag, const struct jsl_call_result *result)
+{
+	(void)arg;
+	(void)tag;
+	(void)result;
+}
+
 static int prepare(struct host *h, const Store__Endpoint *e, const struct jsl_blob *code)
 {
 	struct jsl_version_settings settings;
@@ -54,7 +62,7 @@ static int prepare(struct host *h, const Store__Endpoint *e, const struct jsl_bl
 	opts.volume_path = e->volume->path;
 	opts.arg = h;
 	opts.on_ready = opts.on_needs_volume = finish;
-	opts.on_answer = host__answered; /* it gets no call */
+	opts.on_answer = on_answer;
 	opts.on_end = on_end;
 	r = jsl_instance_new(&h->standby.jvm, h->runner, &opts);
 	jsl_spec_free(spec);

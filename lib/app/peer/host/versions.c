@@ -109,6 +109,25 @@ int host__find_settings(const struct host *h, const Store__Endpoint *e,
 	return r;
 }
 
+struct jsl_instance_opts host__instance_opts(const struct jsl_version_settings *settings,
+					     struct jsl_spec *spec)
+{
+	struct jsl_instance_opts opts = JSL_INSTANCE_OPTS_INIT;
+
+	spec->limits = settings->limits;
+	spec->stack_mb = settings->stack_mb;
+	opts.spec = spec;
+	opts.background = settings->background;
+	opts.concurrency = settings->concurrency;
+	opts.max_streams = settings->max_streams;
+	opts.start_ms = settings->start_ms;
+	opts.owner = settings->owner;
+	opts.share = settings->owner_share;
+	opts.hibernate = settings->hibernate;
+	opts.is_candidate = jsl_pool_is_candidate(settings->number);
+	return opts;
+}
+
 /* ---- the host's copies ---- */
 
 static void keep_settings(struct host_version *v, const Store__Endpoint *e,

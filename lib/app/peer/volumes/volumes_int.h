@@ -291,16 +291,17 @@ void volumes__refuse(const struct peer_volumes *all, uint64_t id,
 void volume__send_archive(struct peer_volume *v, struct jsl_stream *archive);
 void volume__end_request(struct peer_volume *v, const struct jsl_planner_action *end);
 
-/* replicated.c */
+/* lookup.c */
 /** Continues a walk over the open disks that begins with `own`. NULL ends it. */
 struct peer_volumes *volumes__next(const struct peer_volumes *all);
 /** The volume @id on the replicated @disk, or else in @own (or NULL); or NULL. */
 struct peer_volume *volumes__get(const struct peer_volumes *own, uint64_t disk,
 				 uint64_t id);
-/** The directory @id with @generation on any disk, or else the most current one; or NULL.
- */
+/** The directory @id on any disk: with @generation, or the most current; or NULL. */
 struct peer_volume *volumes__find(const struct peer_volumes *own, uint64_t id,
 				  uint64_t generation);
+
+/* replicated.c */
 /** Calls on_closed if nothing uses the disk any more. */
 void volumes__finish_closing(struct peer_volumes *all);
 
