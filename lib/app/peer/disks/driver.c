@@ -254,10 +254,8 @@ const char *driver_run(struct driver *d, const char *verb, const Store__Disk *di
 	if (program == NULL) {
 		snprintf(d->error, sizeof(d->error),
 			 "it has no driver %s; install the package of that driver, such "
-			 "as "
-			 "jsl-disk-rbd, or name its program with disk-driver %s { "
-			 "program } "
-			 "in jsl.conf",
+			 "as jsl-disk-rbd, or name its program with disk-driver %s { "
+			 "program } in jsl.conf",
 			 disk->driver, disk->driver);
 		return d->error;
 	}

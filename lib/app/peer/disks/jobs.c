@@ -107,9 +107,8 @@ static void on_thread_end(struct jsl_task *task)
 	if (d->result == -EMEDIUMTYPE)
 		snprintf(error, sizeof(error),
 			 "the directory %.200s from the driver is not this disk, as its "
-			 "file "
-			 "disk-id shows, and stays as it is; check the driver and its "
-			 "options",
+			 "file disk-id shows, and stays as it is; check the driver and "
+			 "its options",
 			 d->dir);
 	else
 		snprintf(error, sizeof(error), "it cannot write to %.200s: %s", d->dir,
@@ -198,8 +197,7 @@ const char *disk__problem(const struct peer_disk *d)
 	if (d->holder.phase == JSL_HOLDER_KILLING ||
 	    (d->driver.pid != 0 && d->driver.has_timed_out))
 		return "its last processes on this disk have not ended yet; if this "
-		       "lasts, "
-		       "check the storage, or reboot the machine";
+		       "lasts, check the storage, or reboot the machine";
 	return d->problem[0] != '\0' ? d->problem : NULL;
 }
 
