@@ -239,7 +239,7 @@ static int start(struct driver *d, const char *program, char *const *environment
 	d->exit = event_new(d->owner->daemon->base, pidfd, EV_READ, on_exit_or_limit, d);
 	if (d->exit == NULL)
 		return -ENOMEM;
-	pidfd = -1;
+	(void)jsl_steal_fd(&pidfd);
 	return event_add(d->exit, &limit) == 0 ? 0 : -ENOMEM;
 }
 

@@ -53,7 +53,7 @@ static int prepare(struct host *h, const Store__Endpoint *e, const struct jsl_bl
 	struct jsl_spec *spec, own;
 	int r = host__find_settings(h, e, &settings);
 
-	if (r == 0)
+	if (r >= 0)
 		r = jsl_spec_decode(&spec, jsl_blob_data(code), jsl_blob_len(code));
 	if (r < 0)
 		return r;
