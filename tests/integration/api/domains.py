@@ -176,7 +176,7 @@ class Claims(unittest.TestCase):
     def test_the_commands_of_the_client(self) -> None:
         run_client("key", "cli", "--allow-domain", "cli.test", "--allow-domain", "*.cli.test")
         self.assertRegex(run_client("keys"),
-                         r"(?s)STREAMS +SLEEPING\n.* cli\.test,\*\.cli\.test +2048 +32\n")
+                         r"(?s)STREAMS +SLEEPING +DISKS\n.* cli\.test,\*\.cli\.test +2048 +32 +-\n")
         api.ok("PUT", "/functions/cli", MIRROR | {"owner": "cli"})
         output = run_client("update", "cli", "--domain", "cli.test", "--domain", "a.cli.test=prod")
         for line in ("for browsers at http://cli.fn.test", "for browsers at http://cli.test",
