@@ -32,6 +32,9 @@ class Intended(NamedTuple):
 
 INTENDED = [
     Intended("the version", r"GET /about", r'(?<=\n\{"version":)"[\d.]+"'),
+    Intended("the disks of a key", r"/keys|GET /about", r'"disks":\[\],'),
+    Intended("disks in the list of a key's fields", r"PUT /keys", r"(?<= domains) disks(?= )"),
+    Intended("volume_disk in the list of fields", r"PUT /functions", r" volume_disk\b"),
 ]
 
 
