@@ -183,6 +183,7 @@ static int open_for(struct jsl_volume_request *request, const char *path, int fl
 static void open_dirs(struct start *s, struct jsl_volume_request *request)
 {
 	for (size_t i = 0; i < JSL_VOLUME_DIRS; i++) {
+		bool has_failed = request->open_err != 0;
 		jsl_autoclose int fd = open_for(request, s->dirs[i], O_PATH | O_DIRECTORY,
 						i == JSL_VOLUME_DIR_REPOSITORY
 							? "the repository"
@@ -192,6 +193,10 @@ static void open_dirs(struct start *s, struct jsl_volume_request *request)
 			s->dirs[i] = NULL;
 		else if (!is_sandboxed(s))
 			s->fds[JSL_VOLUME_FD_DIRS + i] = jsl_steal_fd(&fd);
+		if (i == JSL_VOLUME_DIR_REPOSITORY && s->opts->snapshot != NULL &&
+		    !has_failed && request->open_err == -ENOENT)
+			snprintf(request->open_message, sizeof(request->open_message),
+				 "the volume has no snapshots on this worker");
 	}
 }
 

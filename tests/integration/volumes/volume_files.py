@@ -124,6 +124,7 @@ class Files(unittest.TestCase):
         self.assertEqual(tree(live() / "site"), tree(site))
 
     def test_3_a_snapshot_is_read_without_a_restore(self) -> None:
+        self.assertIn(b"has no snapshots", client("ls", "--snapshot=0123abcd", status=125).stderr)
         os.link(live() / "rows", live() / "same")
         (holes := live() / "new/holes").touch()
         os.truncate(holes, 32 * MB)
