@@ -323,6 +323,8 @@ struct jsl_instance_opts {
 	/**
 	 * Not 0, with is_command: the JVM only looks for the entry point. The instance
 	 * then ends with JSL_STATUS_OK, or with the failure that the command would have.
+	 * It gets no volume, so it passes any class if its class path leads to
+	 * volume_path.
 	 */
 	uint64_t only_checks;
 };

@@ -21,6 +21,7 @@ import jsl.agent.files.Archive;
 import jsl.agent.files.JobFiles;
 import jsl.agent.files.NestedClassPath;
 import jsl.agent.files.Unpacker;
+import jsl.agent.files.VolumeClassPath;
 import jsl.agent.function.ArchiveSearch;
 import jsl.agent.function.HandlerClass;
 import jsl.agent.function.HandlerJob;
@@ -66,6 +67,7 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 	private final List<byte[]> files = new ArrayList<>();
 	private final List<JobFiles.Stored> stored = new ArrayList<>();
 	private String volume; /* below the working directory; null: none is there */
+	private String absentVolume; /* of a command that is only checked, or null */
 	private final Archive archive = new Archive();
 	private final Deployment deployment = new Deployment();
 	private String mainClass; /* null: look for one */
@@ -130,6 +132,8 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 			loader = NestedClassPath.loaderFor(mainClass, archive, loader);
 			Thread.currentThread().setContextClassLoader(loader);
 		}
+		if (absentVolume != null && VolumeClassPath.reaches(absentVolume))
+			end(new Frame(Frame.ENDED).put(Frame.OUTCOME, Frame.RUN_RETURNED));
 		if (onlyChecks)
 			return;
 		if (port != null) {
@@ -250,6 +254,8 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 				new File(new String(value, StandardCharsets.UTF_8));
 		} else if (tag == Frame.VOLUME) {
 			volume = new String(value, StandardCharsets.UTF_8);
+		} else if (tag == Frame.ABSENT_VOLUME) {
+			absentVolume = new String(value, StandardCharsets.UTF_8);
 		} else if (tag == Frame.JAVA_AGENT) {
 			agents.add(new String(value, StandardCharsets.UTF_8));
 		} else if (tag == Frame.CHECK) {

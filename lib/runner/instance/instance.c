@@ -667,7 +667,7 @@ static int take_opts(const struct jsl_instance_opts *given,
 	    ret_opts->max_streams > JSL_INSTANCE_STREAMS_MAX)
 		return -EINVAL;
 	if (ret_opts->volume_path != NULL &&
-	    (ret_opts->on_needs_volume == NULL ||
+	    ((ret_opts->on_needs_volume == NULL && ret_opts->only_checks == 0) ||
 	     jsl_volume_path_check(ret_opts->volume_path) != NULL))
 		return -EINVAL;
 	err = jsl_sized_in(ret_spec, ret_opts->spec, ret_opts->spec_size, jsl_spec);
@@ -701,7 +701,10 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 		i->job->streams = (uint32_t)i->opts.max_streams;
 	if (i->job->launch != NULL)
 		i->job->launch->owner = i->opts.owner;
-	if (i->opts.volume_path != NULL)
+	if (i->opts.volume_path != NULL && i->opts.only_checks != 0)
+		err = jsl_runner__frame_put_text(i->job->program, JSL_TAG_ABSENT_VOLUME,
+						 jsl_steal(&i->opts.volume_path));
+	else if (i->opts.volume_path != NULL)
 		err = jsl_runner__job_want_volume(i->job, spec,
 						  jsl_steal(&i->opts.volume_path));
 	if (err != 0)

@@ -102,6 +102,17 @@ class Commands(unittest.TestCase):
         boot.client("deploy", f"{jar} --server --force -- serve")
         self.assertEqual(boot.client("exec", "--main 'Script$Nested'"), "other nested")
 
+    def test_its_class_may_come_from_the_volume(self) -> None:
+        subprocess.run(["javac", "-d", cluster.dir, SOURCE], check=True)
+        jar = cluster.dir / "host.jar"
+        with ZipFile(jar, "w") as out:
+            out.writestr("META-INF/MANIFEST.MF", "Main-Class: Script\nClass-Path: /data/\n")
+            out.write(cluster.dir / "Script.class", "Script.class")
+        host = Script(owner, "host")
+        host.client("deploy", f"{jar} --server --force --volume /data -- serve")
+        host.client("volume", f"put '{cluster.dir}/Script$Other.class' 'Script$Other.class'")
+        self.assertIn("other a", host.client("exec", "--main 'Script$Other' -- a"))
+
     def test_an_exception_is_printed_once(self) -> None:
         self.assertEqual(shop.client("exec", "-- oops", 1).count("Exception: oops"), 1)
 

@@ -68,8 +68,9 @@ public final class MissingLibraries {
 		return missing;
 	}
 
-	private static String[] librariesOf(File main) throws IOException {
-		try (JarFile jar = new JarFile(main, false)) {
+	/** The URLs in the Class-Path of the jar @file. */
+	public static String[] librariesOf(File file) throws IOException {
+		try (JarFile jar = new JarFile(file, false)) {
 			Manifest manifest = jar.getManifest();
 			String urls =
 				manifest != null ? manifest.getMainAttributes().getValue("Class-Path") : null;

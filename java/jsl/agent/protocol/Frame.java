@@ -146,6 +146,7 @@ public final class Frame {
 	static final int SETTLES = 95; /* empty: a server is ready only when its start has ended */
 	static final int PORTLESS = 110; /* empty: a background service that takes no calls */
 	static final int COMMAND = 111; /* the class to run once, or empty for the usual one */
+	public static final int ABSENT_VOLUME = 112; /* with CHECK: where the command will have one */
 
 	/* flags of CALL */
 	public static final int CALL_MAY_STREAM = 1; /* event streams and large responses */

@@ -332,6 +332,7 @@ static int begin_check(struct host_command *c, const Store__Endpoint *e,
 		return -ENOMEM;
 	opts = host__instance_opts(&settings, spec);
 	opts.is_command = opts.only_checks = 1;
+	opts.volume_path = e->volume->path;
 	opts.arg = c;
 	opts.on_answer = on_answer;
 	opts.on_end = on_checked;
