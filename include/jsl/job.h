@@ -357,6 +357,14 @@ struct jsl_spec {
 	 * job ends as a program does. With 0, and on a worker of 0.4, the job fails.
 	 */
 	uint64_t may_exit;
+	/**
+	 * Not 0, with application and archive, and without main_jar and class_path: an
+	 * executable Spring Boot jar runs from plain jars on the system class path. Other
+	 * archives run as with 0. Workers of 0.5 refuse this field.
+	 */
+	uint64_t extract;
+	/** Not 0: an application neither uses nor builds a class archive of its own. */
+	uint64_t no_class_archive;
 };
 
 /** The ways in which a job can end. */
@@ -558,9 +566,10 @@ struct jsl_result {
  *  - #JSL_E_LIMIT: there is neither a source file nor an archive, or there are more
  *    files, arguments, variables, destinations or bytes than a spec may have;
  *  - -EINVAL: there are sources or support beside an archive, input beside input_file,
- *    or expected beside expected_file; compare or event is unknown; port, health_path,
- *    health_port or shutdown_ms is invalid; or a field lacks the application, the
- *    archive, the server or the health_path that it needs;
+ *    expected beside expected_file, or extract beside main_jar or class_path; compare or
+ *    event is unknown; port, health_path, health_port or shutdown_ms is invalid; or a
+ *    field lacks the application, the archive, the server or the health_path that it
+ *    needs;
  *  - #JSL_E_HEADERS: the spec has a field that this library does not know;
  *  - -ENOMEM
  */

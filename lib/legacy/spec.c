@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Guards a spec against workers of 0.1 to 0.4; see spec.h.
+ * Guards a spec against workers of 0.1 to 0.5; see spec.h.
  */
 
 #include <stdbool.h>
@@ -29,7 +29,10 @@ static bool needs_0_4(const Jsl__Pb__Spec *pb)
 
 void jsl_legacy_guard_spec(Jsl__Pb__Spec *pb)
 {
-	if (pb->health_port != 0) {
+	if (pb->extract) {
+		pb->guarded_archive_0_6 = pb->archive;
+		pb->archive = NULL;
+	} else if (pb->health_port != 0) {
 		pb->guarded_sources_0_5 = pb->sources;
 		pb->n_guarded_sources_0_5 = pb->n_sources;
 		pb->n_sources = 0;
@@ -89,5 +92,7 @@ int jsl_legacy_unguard_spec(Jsl__Pb__Spec *pb)
 		r = move_archive_back(pb, &pb->guarded_archive);
 	if (r == 0)
 		r = move_archive_back(pb, &pb->guarded_archive_0_5);
+	if (r == 0)
+		r = move_archive_back(pb, &pb->guarded_archive_0_6);
 	return r;
 }

@@ -32,7 +32,8 @@ static inline bool jsl_spec__is_directory(const struct jsl_spec *spec)
 static inline bool jsl_spec__needs_application(const struct jsl_spec *spec)
 {
 	return spec->n_jvm_options > 0 || spec->native != 0 || spec->port != 0 ||
-	       jsl_spec__is_directory(spec) || spec->archive_mb != 0;
+	       jsl_spec__is_directory(spec) || spec->archive_mb != 0 ||
+	       spec->extract != 0;
 }
 
 static inline bool jsl_spec__has_health_path(const struct jsl_spec *spec)
@@ -77,6 +78,8 @@ static inline int jsl_spec__check(const struct jsl_spec *spec)
 	if ((jsl_spec__needs_application(spec) && spec->application == 0) ||
 	    (jsl_spec__is_directory(spec) && spec->archive == NULL) ||
 	    spec->port > UINT16_MAX || spec->shutdown_ms > JSL_SPEC_SHUTDOWN_MS_MAX)
+		return -EINVAL;
+	if (spec->extract != 0 && (spec->archive == NULL || jsl_spec__is_directory(spec)))
 		return -EINVAL;
 	if (jsl_spec__has_health_path(spec) &&
 	    (spec->server == 0 || !jsl_spec__is_health_path(spec->health_path)))

@@ -239,6 +239,8 @@ static void application_fill(Jsl__Pb__Spec *pb, struct application *room,
 	pb->n_class_path = spec->n_class_path;
 	pb->archive_mb = spec->archive_mb;
 	pb->lambda_layout = spec->lambda_layout != 0;
+	pb->extract = spec->extract != 0;
+	pb->no_class_archive = spec->no_class_archive != 0;
 }
 
 /* The fields that say how the compiled classes run. */
@@ -442,6 +444,8 @@ static void application_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)
 	spec->n_class_path = pb->n_class_path;
 	spec->archive_mb = pb->archive_mb;
 	spec->lambda_layout = pb->lambda_layout;
+	spec->extract = pb->extract;
+	spec->no_class_archive = pb->no_class_archive;
 }
 
 static void choices_read(const Jsl__Pb__Spec *pb, struct jsl_spec *spec)

@@ -501,6 +501,42 @@ START_TEST(workers_of_0_4_cannot_ignore_the_health_port)
 }
 END_TEST
 
+START_TEST(workers_of_0_5_may_ignore_only_no_class_archive)
+{
+	enum { ARCHIVE_0_6 = 72 }; /* of Spec */
+	struct jsl_spec in = {.archive = stored, .application = 1, .no_class_archive = 1};
+	struct jsl_spec *out;
+	struct jsl_blob *payload;
+	uint8_t first;
+
+	ck_assert(shows_code_to_0_3(in));
+	in.extract = 1;
+	ck_assert(!shows_code_to_0_3(in));
+	ck_assert_int_eq(jsl_spec_encode(&payload, &in), 0);
+	ck_assert_uint_eq(jsl_wire__count(jsl_blob_data(payload), jsl_blob_len(payload),
+					  ARCHIVE_0_6),
+			  1);
+	jsl_blob_unref(payload);
+	out = through_the_wire(&in, &first);
+	ck_assert(out->extract && out->no_class_archive && out->archive != NULL);
+	jsl_spec_free(out);
+}
+END_TEST
+
+START_TEST(extract_needs_an_application_in_a_single_jar)
+{
+	const struct jsl_spec specs[] = {
+		{.extract = 1, .archive = stored},
+		{.extract = 1, .application = 1, .sources = &letter, .n_sources = 1},
+		{.extract = 1, .application = 1, .archive = stored, .main_jar = "a.jar"},
+	};
+	struct jsl_blob *payload;
+
+	for (size_t i = 0; i < sizeof(specs) / sizeof(specs[0]); i++)
+		ck_assert_int_eq(jsl_spec_encode(&payload, &specs[i]), -EINVAL);
+}
+END_TEST
+
 START_TEST(a_health_path_must_fit_into_a_request_line)
 {
 	char too_long[JSL_SPEC_HEALTH_PATH_MAX + 2] = "";
@@ -957,6 +993,8 @@ SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   older_workers_cannot_run_the_hidden_tests_of_a_try,
 	   older_workers_may_ignore_only_the_default_probe,
 	   workers_of_0_4_cannot_ignore_the_health_port,
+	   workers_of_0_5_may_ignore_only_no_class_archive,
+	   extract_needs_an_application_in_a_single_jar,
 	   a_health_path_must_fit_into_a_request_line,
 	   older_workers_cannot_ignore_newer_fields, refuses_wrong_stored_files,
 	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
