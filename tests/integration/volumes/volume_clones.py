@@ -128,6 +128,8 @@ class Clones(unittest.TestCase):
         self.assertIn('warning: the clone can reach what shop reaches: network', output)
         self.assertEqual(["owner", None, ["db.test:5432"], None], reach("old"))
         self.assertEqual(["tea"], Ledger(api, "old").lines())
+        api.ok("PUT", "/functions/bare", {"source": "class A { static void run() { } }"})
+        self.assertIn("has no volume", client("clone bare b --snapshot latest", 125))
 
     def test_6_holes_stay_holes(self) -> None:
         with open("map", "wb") as file:

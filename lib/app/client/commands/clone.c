@@ -110,15 +110,19 @@ static json_t *request_of(const struct client_line *line)
 			 client_option(line, "volume-disk"));
 }
 
-/* Returns false after an error message. Without a volume, the cluster refuses the ID. */
+/* Returns false after an error message. */
 static bool resolve_snapshot(const struct client *c, const json_t *source, json_t *body)
 {
 	const json_t *volume = json_object_get(source, "volume_status");
 	json_t *id = json_object_get(body, "snapshot");
 
-	return id == NULL || volume == NULL ||
-	       json_object_set_new(body, "snapshot", client_snapshot_id(c, volume, id)) ==
-		       0;
+	if (id != NULL && volume == NULL) {
+		client_complain("the function %s has no volume; remove --snapshot",
+				client_string(source, "name", ""));
+		return false;
+	}
+	return id == NULL || json_object_set_new(body, "snapshot",
+						 client_snapshot_id(c, volume, id)) == 0;
 }
 
 /* Returns the description of the clone (given), or NULL after an error message. */
