@@ -11,6 +11,7 @@ import subprocess
 import unittest
 from contextlib import closing
 from http.client import HTTPResponse
+from pathlib import Path
 
 from fixture import BIN, CONNECTION_ERRORS, SOURCE, WAIT_S, Cluster, read_events, wait_for
 from fixture.proxies import (FUNCTIONS_DOMAIN, GATEWAY_SETTINGS, LOOPBACK, VISITOR, Caddy,
@@ -21,6 +22,8 @@ MIRROR = {"source": (SOURCE / "tests/integration/api/Mirror.java").read_text(), 
 LARGE = pattern(20 << 20)
 NAP = """class Nap { public static void main(String[] args) throws Exception {
     System.out.println("early"); Thread.sleep(600000); } }"""
+LATE_READER = """class Late { public static void main(String[] args) throws Exception {
+    Thread.sleep(2000); System.out.print(System.in.readAllBytes().length); } }"""
 
 for program in "caddy", "nginx", "openssl":
     find_program(program)
@@ -35,6 +38,9 @@ for name, fields in ("shop", MIRROR), ("live", SERVER | {"stream": True, "max_bo
                fields | {"access": "public", "domains": [f"{name}.example.com"], "force": True})
 caddy = Caddy(cluster.gateway)
 nginx = Nginx(cluster.gateway, "shop.example.com", "live.example.com")
+CLIENT_VIA_NGINX: list[str | Path] = [
+    BIN / "jsl-client", "-g", nginx.client(LOOPBACK).url("/jsl"), "--cacert", nginx.authority,
+    "--token-file", cluster.dir / "gateway-100.token"]
 
 
 def ways_to(function: str) -> list[tuple[HttpsClient, str]]:
@@ -68,9 +74,12 @@ class Api(unittest.TestCase):
                 self.assertIn(b"event: end", stream.read())
 
     def test_the_client_works_below_a_prefix(self) -> None:
-        self.assertIn(b"shop", subprocess.check_output(
-            [BIN / "jsl-client", "-g", nginx.client(LOOPBACK).url("/jsl"), "functions",
-             "--cacert", nginx.authority, "--token-file", cluster.dir / "gateway-100.token"]))
+        self.assertIn(b"shop", subprocess.check_output([*CLIENT_VIA_NGINX, "functions"]))
+
+    def test_a_command_may_read_its_input_late(self) -> None:
+        api.ok("PUT", "/functions/late", {"source": LATE_READER, "server": True, "force": True})
+        self.assertEqual(b"%d" % len(LARGE), subprocess.check_output(
+            [*CLIENT_VIA_NGINX, "exec", "late", "--stdin"], input=LARGE))
 
     def test_the_console_finds_its_files(self) -> None:
         self.assertEqual(nginx.admin.send("GET", "/jsl").headers["Location"], "/jsl/")
