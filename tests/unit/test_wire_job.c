@@ -523,17 +523,13 @@ START_TEST(workers_of_0_5_may_ignore_only_no_class_archive)
 }
 END_TEST
 
-START_TEST(extract_needs_an_application_in_a_single_jar)
+START_TEST(extract_excludes_the_directory_layout)
 {
-	const struct jsl_spec specs[] = {
-		{.extract = 1, .archive = stored},
-		{.extract = 1, .application = 1, .sources = &letter, .n_sources = 1},
-		{.extract = 1, .application = 1, .archive = stored, .main_jar = "a.jar"},
-	};
+	struct jsl_spec in = {.archive = stored, .application = 1, .extract = 1};
 	struct jsl_blob *payload;
 
-	for (size_t i = 0; i < sizeof(specs) / sizeof(specs[0]); i++)
-		ck_assert_int_eq(jsl_spec_encode(&payload, &specs[i]), -EINVAL);
+	in.main_jar = "run.jar";
+	ck_assert_int_eq(jsl_spec_encode(&payload, &in), -EINVAL);
 }
 END_TEST
 
@@ -994,7 +990,7 @@ SUITE_MAIN("wire job", spec_comes_out_as_it_went_in,
 	   older_workers_may_ignore_only_the_default_probe,
 	   workers_of_0_4_cannot_ignore_the_health_port,
 	   workers_of_0_5_may_ignore_only_no_class_archive,
-	   extract_needs_an_application_in_a_single_jar,
+	   extract_excludes_the_directory_layout,
 	   a_health_path_must_fit_into_a_request_line,
 	   older_workers_cannot_ignore_newer_fields, refuses_wrong_stored_files,
 	   files_of_a_spec_are_limited, spec_limits_hold_when_decoding,
