@@ -108,8 +108,10 @@ static int put_layout(struct evbuffer *to, const struct jsl_runner_job *job,
 		return err;
 	if (jsl_spec__is_directory(spec))
 		return put_directory(to, spec);
-	if (spec->lambda_layout == 0)
-		return 0;
+	if (spec->extract != 0)
+		err = jsl_runner__frame_put_text(to, JSL_TAG_EXTRACT, "");
+	if (err != 0 || spec->lambda_layout == 0)
+		return err;
 	if (is_set(spec->handler) || (spec->find_handler != 0 && !is_set(spec->main)))
 		return put_handler(to, job, spec);
 	return 0;

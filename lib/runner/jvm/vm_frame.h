@@ -235,7 +235,8 @@ enum jsl_runner__tag {
 	JSL_TAG_PORTLESS = 110, /* empty: a background service that takes no calls */
 	JSL_TAG_COMMAND = 111,	/* the class to run once, or empty for the usual one */
 	JSL_TAG_ABSENT_VOLUME =
-		112, /* with CHECK: where the command will have a volume */
+		112,	       /* with CHECK: where the command will have a volume */
+	JSL_TAG_EXTRACT = 113, /* empty: part of the layout; see jsl_spec.extract */
 };
 
 enum jsl_runner__call_flag {

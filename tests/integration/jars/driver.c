@@ -92,6 +92,7 @@ static void read_layout(const json_t *j, struct parts *p, struct jsl_spec *spec)
 
 	spec->application = number(j, "application");
 	spec->lambda_layout = number(j, "lambda_layout");
+	spec->extract = number(j, "extract");
 	spec->archive_mb = number(j, "archive_mb");
 	spec->main_jar = text(j, "main_jar");
 	spec->class_path = p->class_path;

@@ -4,13 +4,15 @@ import os
 import subprocess
 import tempfile
 import textwrap
+from dataclasses import replace
 from pathlib import Path
 
 from jar_runner import FILES, HOMES, TOP, Json, feature_of, manifest, sample, store
 from jar_tests import LAMBDA, MAIN, PROBE, Case, function, library, program
-from zips import Item, ntfs_time, pack, unix_time, zeros
+from zips import DATE, FIRST_DATE, Item, ntfs_time, pack, unix_time, zeros
 
 NOBODY = 65534
+LAUNCHER = 'org.springframework.boot.loader.launch.JarLauncher'
 
 
 def thin(*libraries: str) -> bytes:
@@ -29,7 +31,52 @@ def application(*items: Item, **spec: object) -> Json:
                      Item('logs/'), *items, main_jar='run.jar', **spec)
 
 
+def nested(item: Item) -> Item:
+    return replace(item, name=f'BOOT-INF/classes/{item.name!s}')
+
+
+def boot(*items: Item, launcher: str = LAUNCHER, lines: tuple[str, ...] = (),
+         **spec: object) -> Json:
+    """A Spring Boot jar without directory entries. It lacks the launcher, so it needs extract."""
+    return directory(manifest(f'Main-Class: {launcher}', f'Start-Class: {PROBE}', *lines),
+                     nested(sample('Probe')), *items, extract=1, **spec)
+
+
+def nested_library(name: str, date: int = DATE) -> Item:
+    return Item(f'BOOT-INF/lib/{name}.jar', library(Item('r', name.encode())), date=date)
+
+
 class Quick(Case):
+    def test_extracted_jar_keeps_the_order_of_the_launcher(self) -> None:
+        spec = boot(nested(Item('r', b'classes')), nested_library('b'), nested_library('a'),
+                    Item('BOOT-INF/classpath.idx', b'- "BOOT-INF/lib/a.jar"'), Item('r', b'root'),
+                    nested(manifest('Implementation-Version: 0')),
+                    lines=('Add-Opens: java.base/java.util', 'Implementation-Version: 1.2'))
+        path = ('/jsl/jars/0/unnamed.jar:/jsl/jars/shadowed/unnamed.jar:'
+                '/var/task/BOOT-INF/lib/b.jar:/var/task/BOOT-INF/lib/a.jar')
+        self.expect({'property java.class.path': path, 'resources r': 'root classes b a',
+                     'protocol /app/': 'jar', 'open java.util': 'true', 'version': '1.2'}, **spec)
+        self.refused(f'not found in the archive: "{LAUNCHER}"', **spec | {'extract': 0})
+
+    def test_jars_have_the_same_size_and_time_wherever_they_are_unpacked(self) -> None:
+        specs = [boot(nested_library('a', DATE + 1), jars=[store(library(), 'b.jar')]),
+                 application(Item('undated.jar', library(), date=FIRST_DATE),
+                             jars=[store(pack([Item('c', date=FIRST_DATE)]), 'c.jar')],
+                             stored_files=[store(library(), 'lib/added.jar')])]
+        found = []
+        for zone in 'Asia/Tokyo', 'America/Lima':
+            self.runner = self.start(wrapper=['env', f'TZ={zone}'])
+            self.assertEqual([r['status'] for r in self.runner.run_all(*specs)], ['ok', 'ok'])
+            found.append(sorted((jar.name, jar.stat().st_size, jar.stat().st_mtime_ns)
+                                for jar in self.runner.shelf.rglob('*.jar')
+                                if not jar.is_symlink()))
+        self.assertEqual(found[0], found[1])
+        times = {name: time_ns // 10**9 for name, _, time_ns in found[0]}
+        self.assertEqual((times['unnamed.jar'], times['a.jar']), (1580774400, 1580774400))
+        # Without a real time, each content has its own time before 1970.
+        undated = {times[name] for name in ('b.jar', 'c.jar', 'undated.jar', 'added.jar')}
+        self.assertEqual((len(undated), max(undated) < 0), (3, True))
+
     def test_directory(self) -> None:
         self.expect({'source': 'lib/boot/probe-1.0.jar', 'read conf/a': 'packed',
                      'write logs/new': 'logs/new'}, **application())
@@ -77,6 +124,35 @@ class FatJar(Case):
     def test_war_has_its_extension(self) -> None:
         self.expect({'property java.class.path': '/jsl/jars/0/unnamed.war'},
                     archive=store(program(Item('WEB-INF/web.xml'))))
+
+
+class Extracted(Case):
+    def test_launcher_of_spring_boot_2(self) -> None:
+        self.expect({'property java.class.path': '/jsl/jars/0/unnamed.jar'},
+                    **boot(launcher='org.springframework.boot.loader.JarLauncher'))
+
+    def test_handler_and_launcher_agent(self) -> None:
+        spec = boot(nested(sample('Lambda')), nested(sample('Agent')), nested_library('a'),
+                    lines=('Launcher-Agent-Class: app.Agent',), lambda_layout=1)
+        self.expect({'property agent': 'early'}, **spec)
+        self.expect({'resources r': 'a', 'protocol /app/': 'jar'}, handler=LAMBDA, **spec)
+
+    def test_other_archives_keep_their_layout(self) -> None:
+        for name in 'WarLauncher', 'PropertiesLauncher':
+            self.refused(name, **boot(launcher=LAUNCHER.replace('JarLauncher', name)))
+        self.refused(LAUNCHER, **boot(Item('BOOT-INF/lib/a.zip', library())))
+        self.refused(LAUNCHER, **boot(*[nested_library(str(i)) for i in range(447)]))
+        self.expect({'property java.class.path': '/jsl/jars/0/unnamed.jar'},
+                    application=1, extract=1, archive=store(program(nested_library('a'))))
+
+    def test_most_libraries(self) -> None:
+        self.ok(**boot(*[nested_library(str(i)) for i in range(446)], Item('r'), nested(Item('r')),
+                       jars=[store(library())] * 64))
+
+    def test_limits(self) -> None:
+        self.refused('The nested jar "BOOT-INF/lib/z.jar" unpacks to more than 2 MB',
+                     **boot(Item('BOOT-INF/lib/z.jar', pack([zeros('z', 3)])), archive_mb=2))
+        self.refused('needs Java 99', **boot(nested(sample('Probe', 99))))
 
 
 class Directory(Case):

@@ -4,5 +4,5 @@
 # The layouts of applications, and their working directory on each kind of worker.
 . "$(dirname "$0")/run.sh"
 
-run_tests layout_tests.{FatJar,Directory,ForLambda,Remedies,SizeLimit} \
+run_tests layout_tests.{FatJar,Extracted,Directory,ForLambda,Remedies,SizeLimit} \
 	layout_tests.{Overlay,OrdinaryUser,NoOverlay,NoSandbox}

@@ -9,6 +9,7 @@ DOS, UNIX = 0, 3
 STORED, DEFLATED = 0, 8
 ENCRYPTED, DESCRIPTOR = 1, 8
 DATE = (2020 - 1980) << 9 | 2 << 5 | 3  # 2020-02-03
+FIRST_DATE = 1 << 5 | 1  # 1980-01-01
 
 
 @dataclass

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedOutputStream;
 import jsl.agent.error.Refusal;
 
 /**
@@ -28,6 +30,7 @@ final class ApplicationDirectory {
 	void add(JobFiles.Stored file) throws IOException, Refusal {
 		File target = new File(top, file.name);
 		File existing = target.getParentFile();
+		CRC32 checksum = new CRC32();
 
 		while (!existing.exists())
 			existing = existing.getParentFile();
@@ -38,9 +41,11 @@ final class ApplicationDirectory {
 			throw new Refusal("The file " + Refusal.quote(file.name) + " has more than " +
 				ZipTree.DEPTH_MAX + " path components. Choose another name for --file");
 		Files.createDirectories(target.getParentFile().toPath());
-		try (OutputStream out = new FileOutputStream(target)) {
+		try (OutputStream out = new CheckedOutputStream(new FileOutputStream(target), checksum)) {
 			Files.copy(file.path.toPath(), out);
 		}
+		if (JarTime.appliesTo(file.name))
+			JarTime.set(target, JarTime.ofChecksum(checksum.getValue()));
 	}
 
 	File mainJar(String path) throws IOException, Refusal {

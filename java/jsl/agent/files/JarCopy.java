@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
@@ -40,7 +41,7 @@ final class JarCopy {
 			signed = signed || isSignature(name);
 		if (!signed)
 			return false;
-		write(tree, to, true);
+		write(tree, tree.items, to, true);
 		if (verifies(to))
 			return true;
 		Files.delete(to.toPath());
@@ -48,7 +49,16 @@ final class JarCopy {
 	}
 
 	static void writeUnsigned(ZipTree tree, File to) throws IOException, Refusal {
-		write(tree, to, false);
+		write(tree, tree.items, to, false);
+	}
+
+	/**
+	 * Copy some items of @tree under the names in @entries. A name that ends with '/' is a
+	 * directory, whatever its item is.
+	 */
+	static void writePart(ZipTree tree, Map<String, ZipItem> entries, File to)
+			throws IOException, Refusal {
+		write(tree, entries, to, false);
 	}
 
 	private static boolean isSignature(String name) {
@@ -62,27 +72,31 @@ final class JarCopy {
 			upper.endsWith(".EC");
 	}
 
-	private static void write(ZipTree tree, File to, boolean signed) throws IOException, Refusal {
+	private static void write(ZipTree tree, Map<String, ZipItem> entries, File to, boolean signed)
+			throws IOException, Refusal {
 		try (ZipOutputStream out = new ZipOutputStream(
 				new BufferedOutputStream(new FileOutputStream(to), BUFFER_BYTES))) {
-			for (ZipItem item : tree.items.values()) {
-				if (!signed && isSignature(item.name))
+			for (Map.Entry<String, ZipItem> named : entries.entrySet()) {
+				ZipEntry entry = entryOf(named.getKey(), named.getValue());
+
+				if (!signed && isSignature(entry.getName()))
 					continue;
-				out.putNextEntry(entryOf(item));
-				if (!item.isDirectory())
-					tree.zip.copy(item, out);
+				out.putNextEntry(entry);
+				if (!entry.isDirectory())
+					tree.zip.copy(named.getValue(), out);
 			}
 		}
+		JarTime.set(to, JarTime.ofEntries(tree.items.values()));
 	}
 
-	private static ZipEntry entryOf(ZipItem item) {
-		ZipEntry entry = new ZipEntry(item.name);
+	private static ZipEntry entryOf(String name, ZipItem item) {
+		ZipEntry entry = new ZipEntry(name);
 
 		entry.setMethod(ZipEntry.STORED);
 		entry.setComment(item.comment);
 		entry.setTimeLocal(item.time());
-		entry.setSize(item.isDirectory() ? 0 : item.size);
-		entry.setCrc(item.isDirectory() ? 0 : item.crc);
+		entry.setSize(entry.isDirectory() ? 0 : item.size);
+		entry.setCrc(entry.isDirectory() ? 0 : item.crc);
 		return entry;
 	}
 

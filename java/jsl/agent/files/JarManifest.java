@@ -48,6 +48,11 @@ final class JarManifest {
 		return value != null ? Traces.clip(value.trim(), ATTRIBUTE_MAX) : "";
 	}
 
+	/** The binary name of the class in an attribute, or "". */
+	String className(String attribute) {
+		return get(attribute).replace('/', '.');
+	}
+
 	private boolean has(String name) {
 		return attributes.getValue(name) != null;
 	}
@@ -61,9 +66,9 @@ final class JarManifest {
 		return has("Main-Class") || has("Multi-Release") || has("Sealed") || hasVersions();
 	}
 
-	/** Add the attributes that JarLauncher applies. */
-	void report(Frame facts) throws IOException {
-		facts.put(Frame.MAIN_CLASS, get("Main-Class").replace('/', '.'));
+	/** Add the class in @mainAttribute, and the attributes that JarLauncher applies. */
+	void report(Frame facts, String mainAttribute) throws IOException {
+		facts.put(Frame.MAIN_CLASS, className(mainAttribute));
 		facts.put(Frame.OPENS, get("Add-Opens"));
 		facts.put(Frame.EXPORTS, get("Add-Exports"));
 		facts.put(Frame.NATIVE_ACCESS, get("Enable-Native-Access"));

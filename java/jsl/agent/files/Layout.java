@@ -15,6 +15,7 @@ final class Layout {
 	int addedFiles; /* the number of files that follow the jars, and go into the directory */
 	int handlerJava; /* the Java version of a handler that may be one for Lambda; else 0 */
 	boolean namesMethod; /* that handler has the form CLASS::METHOD */
+	boolean extracts; /* a Spring Boot jar gets the extracted layout */
 
 	/** Take a field of the frame UNPACK. Those of other subjects are ignored. */
 	void field(int tag, byte[] value) {
@@ -37,6 +38,9 @@ final class Layout {
 		case Frame.FOR_HANDLER:
 			handlerJava = Frame.u32(value);
 			namesMethod = value[Integer.BYTES] != 0;
+			break;
+		case Frame.EXTRACT:
+			extracts = true;
 			break;
 		default:
 			break;

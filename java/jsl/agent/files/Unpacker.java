@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.TreeSet;
 import jsl.agent.error.Refusal;
@@ -21,7 +22,7 @@ import jsl.agent.protocol.Frame;
  * and so on, which are the class path. So no name from a user is part of a command line.
  */
 public final class Unpacker {
-	private static final int PATH_MAX = 512; /* JSL_RUNNER__BUNDLE_PATH_MAX */
+	static final int PATH_MAX = 512; /* JSL_RUNNER__BUNDLE_PATH_MAX */
 	private static final long NESTED_MAX = 1L << 30; /* bytes in all jars of lib/, by default */
 	private static final int NESTED_RATIO = 4; /* of that limit to a raised size limit */
 	private static final int NAME_MAX = 100; /* characters of the name of a copy */
@@ -166,7 +167,7 @@ public final class Unpacker {
 		if (layout.mainJar != null) {
 			try (Zip jar = new Zip(directory.mainJar(layout.mainJar),
 					"The main jar " + Refusal.quote(layout.mainJar))) {
-				new JarManifest(jar).report(facts);
+				new JarManifest(jar).report(facts, "Main-Class");
 			}
 			addToPath(tree, new File(WORKING_DIRECTORY, layout.mainJar));
 		}
@@ -222,9 +223,26 @@ public final class Unpacker {
 
 	private void openArchive(ZipTree tree, JarManifest manifest, File copy)
 			throws IOException, Refusal {
-		boolean isJar = JarCopy.writeSigned(tree, copy);
+		boolean isSigned = JarCopy.writeSigned(tree, copy);
+		BootJar boot = layout.extracts && !isSigned ? BootJar.of(tree, manifest) : null;
 		ZipItem start = tree.items.get("BOOT-INF/classes/" +
 			manifest.get("Start-Class").replace('.', '/') + ".class");
+
+		if (boot != null)
+			openExtracted(tree, boot, copy);
+		else
+			openWhole(tree, manifest, copy, isSigned);
+		for (String name : librariesOf(tree))
+			addLibrary(tree, name);
+		if (start != null) /* Spring Boot's own classes are older than the program */
+			need(tree, start.classVersion);
+		manifest.report(facts, boot != null ? "Start-Class" : "Main-Class");
+	}
+
+	/** @param isSigned the copy has been written with its signature */
+	private void openWhole(ZipTree tree, JarManifest manifest, File copy, boolean isSigned)
+			throws IOException, Refusal {
+		boolean isJar = isSigned;
 
 		if (!isJar && manifest.needsJar()) {
 			isJar = !LambdaPackage.is(tree, layout);
@@ -235,11 +253,26 @@ public final class Unpacker {
 		}
 		diskBytes += tree.extract(bundle.task, !isJar);
 		addToPath(tree, isJar ? copy : bundle.task);
-		for (String name : librariesOf(tree))
+	}
+
+	/** As with the launcher, the resources of the libraries have the time of the application. */
+	private void openExtracted(ZipTree tree, BootJar boot, File copy) throws IOException, Refusal {
+		FileTime time = JarTime.ofEntries(tree.items.values());
+
+		JarCopy.writePart(tree, boot.application, copy);
+		addToPath(tree, copy);
+		if (!boot.shadowed.isEmpty()) {
+			File second = placeOfCopy("shadowed", "", tree);
+
+			JarCopy.writePart(tree, boot.shadowed, second);
+			addToPath(tree, second);
+			diskBytes += second.length();
+		}
+		diskBytes += tree.extract(bundle.task, false);
+		for (String name : boot.libraries) {
+			JarTime.set(new File(bundle.task, name), time);
 			addLibrary(tree, name);
-		if (start != null) /* Spring Boot's own classes are older than the program */
-			need(tree, start.classVersion);
-		manifest.report(facts);
+		}
 	}
 
 	private void applyWithoutJar(ZipTree tree, JarManifest manifest) throws IOException, Refusal {
@@ -260,7 +293,7 @@ public final class Unpacker {
 	}
 
 	/**
-	 * A jar of lib/ stays packed, so only its directory is checked. If that lies, the program
+	 * A nested jar stays packed, so only its directory is checked. If that lies, the program
 	 * inflates the jar within its own limits.
 	 */
 	private void addLibrary(ZipTree tree, String name) throws IOException, Refusal {

@@ -147,6 +147,7 @@ public final class Frame {
 	static final int PORTLESS = 110; /* empty: a background service that takes no calls */
 	static final int COMMAND = 111; /* the class to run once, or empty for the usual one */
 	public static final int ABSENT_VOLUME = 112; /* with CHECK: where the command will have one */
+	public static final int EXTRACT = 113; /* empty: part of the layout */
 
 	/* flags of CALL */
 	public static final int CALL_MAY_STREAM = 1; /* event streams and large responses */
