@@ -4,10 +4,12 @@
  * and the code of that letter for its size. No voter has its bytes.
  */
 
-#include "../sim/store/steps.h"
+#include "../sim/store/function_steps.h"
 
 #include "app/store/leader/store_int.h"
+#include "app/store/model/features.h"
 #include "app/store/state/payload.h"
+#include "base/util.h"
 #include "spec/jar_pack.h"
 
 #define GATEWAY (&sim.nodes[PEERS])
@@ -559,6 +561,80 @@ START_TEST(w10_an_old_worker_gets_no_jar_pack)
 }
 END_TEST
 
+static struct sim_draft *extracted(void)
+{
+	struct sim_draft *d = with_archive(sim_draft_handler(NULL, "f"), 'a');
+
+	JSL_STORE_SET(&d->request, extract, true);
+	return d;
+}
+
+START_TEST(w10_extract_waits_for_the_voters_and_for_a_worker)
+{
+	static const uint32_t formats[] = {JSL_STORE_FORMAT_0_5, JSL_STORE_FORMAT};
+	static const char *const details[] = {"extract needs version 0.6 on all voters",
+					      "extract needs a worker of 0.6"};
+
+	for (size_t i = 0; i < JSL_COUNT(formats); i++) {
+		sim_init(1);
+		sim.format = formats[i];
+		start();
+		make_key("alice", 10);
+		give(NULL, "a");
+		ck_assert_ptr_nonnull(
+			strstr(sim_await(extracted(), 0)->detail, details[i]));
+		sim_deinit();
+	}
+}
+END_TEST
+
+START_TEST(w10_an_old_worker_gets_no_extracted_version)
+{
+	sim_init(1);
+	sim.nodes[VOTERS].more_features = JSL_FEATURE_EXTRACT;
+	start();
+	make_key("alice", 10);
+	give(NULL, "a");
+	EXPECT(extracted(), OK);
+	run_everywhere("f");
+	for (size_t i = 0; i < sim.n_runs; i++)
+		ck_assert_ptr_eq(sim.runs[i].node, &sim.nodes[VOTERS]);
+	ck_assert_uint_ne(endpoint("f")->needs & JSL_FEATURE_EXTRACT, 0);
+	sim_deinit();
+}
+END_TEST
+
+static bool has_class_archive(const struct sim_draft *d)
+{
+	jsl_autounref struct jsl_blob *payload = NULL;
+	struct jsl_spec *spec;
+	struct jsl_plan plan;
+	bool has_archive;
+
+	jsl_plan_init(&plan, &d->request, NULL);
+	plan.application = true;
+	ck_assert_int_eq(
+		jsl_plan_payload(&plan, NULL, &d->limits, JSL_PLAN_CUT_ERRORS, &payload),
+		0);
+	ck_assert_int_eq(
+		jsl_spec_decode(&spec, jsl_blob_data(payload), jsl_blob_len(payload)), 0);
+	has_archive = spec->no_class_archive == 0;
+	jsl_spec_free(spec);
+	return has_archive;
+}
+
+START_TEST(the_class_archive_is_on_unless_the_version_turns_it_off)
+{
+	struct sim_draft *d = sim_draft_handler(NULL, "f");
+
+	ck_assert(has_class_archive(d));
+	JSL_STORE_SET(&d->request, class_archive, false);
+	ck_assert(!has_class_archive(d));
+	d->request.has_class_archive = false; /* as after a reset */
+	ck_assert(has_class_archive(d));
+}
+END_TEST
+
 SUITE_MAIN("named files in the store", s26_each_field_names_only_files_of_its_caller,
 	   s26_a_caller_without_a_key_names_no_file, s26_unsound_references_are_refused,
 	   s26_a_command_checks_its_files_again, s26_jobs_and_versions_hold_their_files,
@@ -574,4 +650,7 @@ SUITE_MAIN("named files in the store", s26_each_field_names_only_files_of_its_ca
 	   the_spec_of_a_handler_has_its_name_and_its_event,
 	   w10_files_wait_for_the_voters_and_the_leader, w10_an_old_worker_gets_no_file,
 	   w10_an_old_worker_gets_no_jar_pack,
+	   w10_extract_waits_for_the_voters_and_for_a_worker,
+	   w10_an_old_worker_gets_no_extracted_version,
+	   the_class_archive_is_on_unless_the_version_turns_it_off,
 	   q13_a_run_has_two_minutes_to_fetch_its_files)

@@ -27,6 +27,8 @@ def default(field: Field) -> str:
     """Returns nothing if the default is just that the field is absent or false."""
     if field.unset:
         return field.unset
+    if field.is_on_by_default:
+        return "`true`"
     if field.type == "word":
         return f"`{field.words[0]}`"
     if field.type != "integer" or field.default < field.min:

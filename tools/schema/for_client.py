@@ -60,7 +60,8 @@ def setting(field: Field) -> str:
         field=string(field.name),
         option=string(field.option.name.removeprefix("--") if field.option else ""),
         is_limit=field.table == "limits",
-        is_shared=field.scope == "function")
+        is_shared=field.scope == "function",
+        is_on_by_default=field.is_on_by_default)
 
 
 def settings(tables: Tables) -> str:

@@ -55,6 +55,7 @@ def row(field: Field) -> str:
         words=words and f"(const char *const[]){{{words}NULL}}",
         is_limit=field.table == "limits",
         is_shared=field.scope == "function",
+        is_on_by_default=field.is_on_by_default,
         is_flag=option is not None and for_client.kind(field, option) == "FLAG")
 
 

@@ -62,7 +62,7 @@ class Field:
     # Values.
     min: int = 0  # of an integer, or of the length of a list
     max: int = 0  # also of bytes; the table may name a constant of jsl/job.h instead
-    default: int = 0
+    default: int = 0  # of an integer; the table may also say true for a boolean
     server_default: int = 0  # replaces the default for a server
     zero: str = ""  # the meaning of 0
     unset: str = ""  # describes a default that is not a constant
@@ -98,6 +98,7 @@ class Field:
     def __post_init__(self) -> None:
         self.member = self.member or self.name
         self.listed = self.listed or self.words
+        self.default = int(self.default)
         if self.type == "integer":
             self.max = self.max or UINT32_MAX
         if self.type == "word":
@@ -113,6 +114,10 @@ class Field:
     @property
     def is_scalar(self) -> bool:
         return self.type in ("integer", "real", "boolean", "word", "time")
+
+    @property
+    def is_on_by_default(self) -> bool:
+        return self.type == "boolean" and self.default != 0
 
     @property
     def is_of_function(self) -> bool:

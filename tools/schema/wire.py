@@ -17,7 +17,7 @@ NUMBERS_PER_FORMAT = 100
 LAST_UNNUMBERED_FORMAT = 2  # formats 1 and 2 share the numbers below 300
 
 MESSAGE = re.compile(r"^message (\w+) \{(.*?)^\}", re.MULTILINE | re.DOTALL)
-MEMBER = re.compile(r"^  (\w+) (\w+) (\w+) = (\d+)(?: \[default = (\d+)\])?;", re.MULTILINE)
+MEMBER = re.compile(r"^  (\w+) (\w+) (\w+) = (\d+)(?: \[default = (\w+)\])?;", re.MULTILINE)
 
 
 class Member(NamedTuple):
@@ -27,9 +27,13 @@ class Member(NamedTuple):
     default: int
 
 
+def read_default(text: str) -> int:
+    return int(text) if text.isdigit() else int(text == "true")
+
+
 def read_messages(source: Path) -> dict[str, dict[str, Member]]:
     text = (source / "proto/store.proto").read_text("utf-8")
-    return {message: {name: Member(label, kind, int(number), int(default or 0))
+    return {message: {name: Member(label, kind, int(number), read_default(default))
                       for label, kind, name, number, default in MEMBER.findall(body)}
             for message, body in MESSAGE.findall(text)}
 
@@ -41,7 +45,8 @@ def check_member(field: Field, message: str, member: Member | None) -> None:
     if member.type != SCALAR_TYPES.get(field.type, member.type):
         raise field.error(f"{where} must be a {SCALAR_TYPES[field.type]}")
     if member.label == "optional" and member.default != field.default:
-        raise field.error(f"{where} must have [default = {field.default}]")
+        default = "true" if field.is_on_by_default else field.default
+        raise field.error(f"{where} must have [default = {default}]")
     numbered = member.number // NUMBERS_PER_FORMAT
     if max(numbered, field.format) <= LAST_UNNUMBERED_FORMAT:
         return

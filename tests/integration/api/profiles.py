@@ -6,8 +6,10 @@
 Who gets the application profile with its fields and limits (S39), and what each refusal says.
 """
 
+import io
 import subprocess
 import unittest
+import zipfile
 from typing import Any
 
 from fixture import BIN, SOURCE, Client, Cluster, DevCluster
@@ -34,11 +36,23 @@ def build_jar() -> bytes:
     return jar.read_bytes()
 
 
+def build_boot_jar() -> bytes:
+    """It lacks the launcher, so it runs only in the extracted layout."""
+    data = io.BytesIO()
+    with zipfile.ZipFile(data, "w") as jar:
+        jar.writestr("META-INF/MANIFEST.MF", "Start-Class: Surroundings\n"
+                     "Main-Class: org.springframework.boot.loader.launch.JarLauncher\n")
+        for path in (cluster.dir / "classes").iterdir():
+            jar.write(path, f"BOOT-INF/classes/{path.name}")
+    return data.getvalue()
+
+
 JAR = build_jar()
+BOOT_JAR = build_boot_jar()
 
 
-def upload(client: Client) -> str:
-    return str(client.ok("POST", "/files", JAR).json["sha256"])
+def upload(client: Client, jar: bytes = JAR) -> str:
+    return str(client.ok("POST", "/files", jar).json["sha256"])
 
 
 def deploy(client: Client, name: str, **fields: Any) -> Any:
@@ -71,6 +85,8 @@ class WithoutHosting(Case):
         upload(admin)
         fields = {"jvm_options": ["-Da=b"], "native": True, "port": 9000, "main_jar": "a.jar",
                   "class_path": ["."]}
+        self.refused(guest, 403, "extract needs the field hosting", archive=jar, extract=True,
+                     handler="Surroundings")
         for name, value in fields.items():
             body: dict[str, Any] = {"archive": jar, name: value}
             self.refused(guest, 403, f"{name} needs the field hosting", **body)
@@ -122,6 +138,20 @@ class WithHosting(Case):
         self.assertIn("jvm_options needs the field hosting",
                       key.expect(403, "POST", "/fn/needy/")["detail"])
 
+    def test_a_spring_boot_jar_is_extracted_until_other_code_replaces_it(self) -> None:
+        def stored(**fields: Any) -> tuple[Any, Any]:
+            host.ok("PATCH", "/functions/boot", fields)
+            request = host.ok("GET", "/functions/boot").json["request"]
+            return request.get("extract"), request.get("class_archive")
+
+        fields = {"archive": upload(host, BOOT_JAR), "handler": "Surroundings"}
+        host.expect(422, "PUT", "/functions/boot", fields)
+        deploy(host, "boot", **fields, extract=True)
+        self.assertEqual(stored(class_archive=False), (True, False))
+        self.assertEqual(call(host, "boot/"), AS_APPLICATION)
+        host.expect(422, "PATCH", "/functions/boot", {"extract": False})
+        self.assertEqual(stored(**HANDLER), (None, False))
+
     def test_a_refusal_has_a_remedy_and_keeps_the_old_version(self) -> None:
         deploy(host, "kept", **HANDLER)
         jar = {"source": None, "handler": None, "archive": upload(host)}
@@ -140,6 +170,9 @@ class WithHosting(Case):
             "paths inside an archive": {"main_jar": "a.jar"},
             "together with class_path": {**jar, "main_jar": "a.jar", "class_path": ["."]},
             "add main (--main)": {**jar, "class_path": ["."], "server": True},
+            "only a Spring Boot jar can be extracted": {"extract": True},
+            "deploy the Spring Boot jar by itself": {
+                **jar, "extract": True, "main_jar": "a.jar", "server": True},
             "add the agent to files": {"jvm_options": ["-javaagent:a.jar"]},
             "two garbage collectors": {"jvm_options": ["-XX:+UseG1GC", "-XX:+UseSerialGC"]},
             "jvm_options (--jvm-option)": {"env": {"JDK_JAVA_OPTIONS": "-Da=b"}},

@@ -36,6 +36,8 @@ INTENDED = [
     Intended("disks in the list of a key's fields", r"PUT /keys", r"(?<= domains) disks(?= )"),
     Intended("volume_disk in the list of fields", r"PUT /functions", r" volume_disk\b"),
     Intended("schedules in the list of fields", r"PUT /functions", r" schedules\b"),
+    Intended("extract and class_archive in the list of fields", r"PUT /functions",
+             r" extract class_archive\b"),
 ]
 
 

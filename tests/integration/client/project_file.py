@@ -295,6 +295,7 @@ class RealCluster(InFolder):
             "code: changed", 'access: "keys" -> "public"', "limits.memory_mb: 64 -> not set"])
         self.assertEqual(self.deploy(access="public"), ["f is unchanged"])
         self.assertIn('access: stays "public"', self.deploy()[0])
+        self.assertIn("class_archive: true -> false", self.deploy(class_archive=False))
 
     def test_a_field_that_the_cluster_refuses_has_its_line(self) -> None:
         fields: Any

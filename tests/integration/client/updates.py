@@ -77,16 +77,17 @@ class Update(InFolder):
 class Resets(InFolder):
     def test_deploy_names_each_setting_that_it_resets(self) -> None:
         stored = function(archive="0", server=True, port=9, network=["a:1", "b:2"], args=["secret"],
+                          class_archive=False,
                           jdk="21", repeat=False, files=[], limits={"memory_mb": 64, "cpu_ms": 5})
         run = client("deploy f A.java --port 8 --cpu-ms 5 --jdk 17", DEPLOYED, stored=stored)
         *resets, advice = run.err.replace("jsl-client: deploy resets ", "").splitlines()
-        self.assertEqual(resets, ["the stored args", "--server", "--network a:1", "--network b:2",
-                                  "--memory-mb 64"])
+        self.assertEqual(resets, ["the stored args", "--server", "--class-archive=no",
+                                  "--network a:1", "--network b:2", "--memory-mb 64"])
         self.assertIn("use update", advice)
         self.assertEqual(run.out, b"f@1\n")
 
     def test_deploy_is_silent_if_it_knows_of_no_loss(self) -> None:
-        for stored in function(source="", handler="A"), NO_LEADER, LOST:
+        for stored in function(source="", handler="A", class_archive=True), NO_LEADER, LOST:
             self.assertEqual(client("deploy f A.java", DEPLOYED, stored=stored).err, "")
 
     def test_a_handler_that_becomes_a_program_is_reported(self) -> None:

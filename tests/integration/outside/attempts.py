@@ -35,6 +35,7 @@ def code_fields(thief: str, own_file: str, destination: str) -> dict[str, Any]:
         "stream": True, "max_body_mb": 10, "stream_idle_ms": 1, "max_streams": 1,
         "loopback_clients": True, "health_port": 9000, "plain_env": ["SECRET"],
         "volume": "/data", "volume_mb": 1, "volume_disk": "safe", "background": True,
+        "extract": True, "class_archive": False,
         "health_path": "/", "shutdown_ms": 1, "force": True, "hibernate": True}
 
 

@@ -18,6 +18,7 @@ static const struct setting {
 	const char *option; /* without the dashes; NULL if there is none */
 	bool is_limit;	    /* the field is in the object "limits" */
 	bool is_shared;
+	bool is_on_by_default;
 } settings[] = {
 #include "settings.gen.h"
 };
@@ -158,17 +159,19 @@ static bool is_in_use(const struct setting *s, const json_t *value)
 		return strstr(json_string_value(value), "::") != NULL;
 	if (json_is_array(value))
 		return json_array_size(value) > 0;
+	if (s->is_on_by_default)
+		return json_is_false(value);
 	return value != NULL && !json_is_false(value);
 }
 
-/* The value as it follows its option (given). It is empty for flags and for files. */
+/* The value as it follows its option (given). It is empty for true and for files. */
 static char *argument_of(const json_t *value)
 {
 	if (json_is_string(value))
 		return client_format(" %s", json_string_value(value));
 	if (json_is_number(value))
 		return client_format(" %.12g", json_number_value(value));
-	return client_format("%s", "");
+	return client_format("%s", json_is_false(value) ? "=no" : "");
 }
 
 static void print_option(const char *option, const json_t *value)

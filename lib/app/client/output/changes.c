@@ -31,7 +31,8 @@ static const json_t *stored(const json_t *function, const struct client_field *f
 		field->is_shared ? function : json_object_get(function, "request"));
 
 	if (field->type == CLIENT_FIELD_BOOLEAN)
-		return json_boolean(json_is_true(value));
+		return json_boolean(value != NULL ? json_is_true(value)
+						  : field->is_on_by_default);
 	if (json_is_null(value) || json_is_object(value) ||
 	    (json_is_array(value) && json_array_size(value) == 0))
 		return NULL;

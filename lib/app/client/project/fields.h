@@ -33,7 +33,8 @@ struct client_field {
 	uint32_t min, max; /* of an integer, or of the length of a list */
 	bool is_limit;	   /* the field is in the object "limits" */
 	bool is_shared;	   /* by all versions of the function */
-	bool is_flag;	   /* its option cannot express false */
+	bool is_on_by_default;
+	bool is_flag; /* its option cannot express false */
 };
 
 /** Ends with a row without a name. */

@@ -270,7 +270,8 @@ static bool affects_code(const Store__Request *request)
 	       request->support != NULL || request->checker != NULL ||
 	       request->main != NULL || request->handler != NULL || request->has_server ||
 	       request->has_background || request->has_junit || request->jdk != NULL ||
-	       request->main_jar != NULL || request->class_path != NULL;
+	       request->main_jar != NULL || request->class_path != NULL ||
+	       request->has_extract;
 }
 
 /* A run needs a source to open the jars. */

@@ -36,6 +36,14 @@ static const char *find_conflict(const Store__Request *r)
 		return "main_jar (--main-jar) and class_path (--class-path) name paths "
 		       "inside "
 		       "an archive; deploy a directory or a zip instead of sources";
+	if (r->extract && !r->has_archive)
+		return "extract: only a Spring Boot jar can be extracted; deploy the jar "
+		       "instead of sources, or remove extract (--extract)";
+	if (r->extract && (r->main_jar != NULL || has_class_path))
+		return "extract (--extract) cannot be given together with main_jar "
+		       "(--main-jar) or class_path (--class-path); deploy the Spring "
+		       "Boot "
+		       "jar by itself, or remove extract";
 	if (has_class_path && r->background && r->main == NULL)
 		return "class_path: a background service also needs the class to start; "
 		       "add main (--main)";
@@ -138,6 +146,10 @@ static bool check_cluster(struct jsl_store *s, struct jsl_store_waiter *w,
 				  "%s needs a worker of 0.4 with functions.applications; "
 				  "upgrade the peers",
 				  field);
+	else if (r->extract &&
+		 lacks_worker(s, JSL_FEATURE_APPLICATIONS | JSL_FEATURE_EXTRACT))
+		jsl_store__refuse(s, w, STORE__CODE__UPGRADING,
+				  "extract needs a worker of 0.6; upgrade the peers");
 	else if (lacks_worker(s, needs & ~JSL_FEATURE_SIZES))
 		jsl_store__refuse(
 			s, w, STORE__CODE__FORBIDDEN,

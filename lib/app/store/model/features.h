@@ -54,6 +54,8 @@
 #define JSL_FEATURE_ANY_HOST UINT64_C(16777216)
 /* The worker knows the variables, JVM options and input of a command (W30). */
 #define JSL_FEATURE_COMMAND_OPTIONS UINT64_C(33554432)
+/* The worker knows jsl_spec.extract. */
+#define JSL_FEATURE_EXTRACT UINT64_C(67108864)
 /* One bit for each size of an application that fits into the worker; see sizes.h. */
 #define JSL_FEATURE_SIZES (UINT64_MAX << 32)
 

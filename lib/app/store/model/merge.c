@@ -118,15 +118,18 @@ static void merge_limits(struct jsl_plan *p, const Store__RpcRequest *rpc,
 
 static void drop_replaced_code(Store__Request *kept, const Store__Request *own)
 {
+	bool has_class_path = own->class_path != NULL && own->class_path->n_of > 0;
+
 	if (jsl_plan_has_code(own)) {
 		kept->sources = NULL;
 		kept->has_archive = false;
 	}
 	if (own->sources != NULL || own->main_jar != NULL)
 		kept->class_path = NULL;
-	if (own->sources != NULL ||
-	    (own->class_path != NULL && own->class_path->n_of > 0))
+	if (own->sources != NULL || has_class_path)
 		kept->main_jar = NULL;
+	if (own->sources != NULL || own->main_jar != NULL || has_class_path)
+		kept->has_extract = false;
 }
 
 static void drop_replaced_entry(Store__Request *kept, const Store__Request *own)

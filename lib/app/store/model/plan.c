@@ -222,7 +222,8 @@ const char *jsl_plan_application_field(const Store__Request *r)
 uint64_t jsl_plan_application_needs(const Store__Request *r, const Store__Limits *limits)
 {
 	uint64_t needs =
-		jsl_fields_features(r) & (JSL_FEATURE_APPLICATIONS | JSL_FEATURE_NATIVE);
+		jsl_fields_features(r) &
+		(JSL_FEATURE_APPLICATIONS | JSL_FEATURE_NATIVE | JSL_FEATURE_EXTRACT);
 	uint64_t heap_mb = limits->higher_memory_mb ? limits->memory_mb : 0;
 
 	if (jsl_limits_of_application(limits) != NULL && JSL_RULE(S39_WORKERS))

@@ -258,6 +258,8 @@ static void add_application(struct jsl_spec *spec, const struct jsl_plan *p,
 	spec->native = r->native;
 	spec->port = r->port;
 	spec->main_jar = r->main_jar;
+	spec->extract = r->extract;
+	spec->no_class_archive = r->has_class_archive && !r->class_archive;
 	if (r->jvm_options != NULL) {
 		spec->jvm_options = (const char *const *)r->jvm_options->of;
 		spec->n_jvm_options = r->jvm_options->n_of;

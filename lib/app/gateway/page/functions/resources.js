@@ -21,6 +21,14 @@ const isApplication = fn => Boolean(fn.application);
 /** @param {OpenFunction} fn */
 const mayBeApplication = fn => fn.hosting && Boolean(offered.applications) && !fn.request?.cases;
 
+/** @param {OpenFunction} fn */
+const mayBeExtracted = fn =>
+	mayBeApplication(fn) &&
+	hasInstances(fn) &&
+	Boolean(fn.request?.archive) &&
+	!fn.request?.main_jar &&
+	!fn.request?.class_path?.length;
+
 const NEED_CALLS = [
 	"wall_ms",
 	"concurrency",
@@ -50,6 +58,11 @@ const DETAILS = {
 	max_body_mb: { label: "Raised request limit", unit: "MB" },
 	main_jar: { applies: fn => Boolean(fn.request?.main_jar) },
 	class_path: { type: "lines", applies: fn => fn.request?.class_path?.length > 0 },
+	extract: { applies: mayBeExtracted },
+	class_archive: {
+		choices: { true: "Yes", false: "No" },
+		applies: fn => isApplication(fn) && hasInstances(fn),
+	},
 	jvm_options: { type: "lines", example: "-Dstage=live", applies: mayBeApplication },
 	native: { applies: mayBeApplication },
 };
