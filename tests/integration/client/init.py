@@ -23,6 +23,7 @@ SERVER = {"server": True, "stream": True, "hibernate": True, "access": "public"}
 READY = "/actuator/health/readiness"
 FORWARD = "-Dserver.forward-headers-strategy=native"
 MAIN = {"META-INF/MANIFEST.MF": "Main-Class: App\n"}
+BOOT = {"META-INF/MANIFEST.MF": "Main-Class: org.springframework.boot.loader.launch.JarLauncher\n"}
 Files = Mapping[str, str | bytes]
 
 
@@ -50,7 +51,7 @@ def jar(*empty: str, texts: Files | None = None) -> bytes:
 def boot_jar(properties: str = "", version: str = "4.0.0") -> bytes:
     names = "spring-boot", "spring-webmvc", "spring-boot-actuator-autoconfigure"
     return jar(*(f"BOOT-INF/lib/{name}-{version}.jar" for name in names),
-               texts=MAIN | {"BOOT-INF/classes/application.properties": properties})
+               texts=BOOT | {"BOOT-INF/classes/application.properties": properties})
 
 
 def built(properties: str = "", version: str = "4.0.0") -> dict[str, str | bytes]:
@@ -103,6 +104,19 @@ class Builds(Project):
         ]:
             self.expect({"pom.xml": pom(WEB, more=more)}, artifact=f"target/{artifact}")
             self.assertIn("a guess from pom.xml", self.messages)
+
+    def test_only_the_jar_of_a_spring_boot_server_or_service_is_extracted(self) -> None:
+        self.expect(built(), extract=True)
+        self.expect({"pom.xml": pom(WEB)}, extract=True)
+        self.expect({"pom.xml": pom(ACTUATOR)}, "--background", extract=True)
+        self.expect(built(), "--extract=no", extract=False)
+        self.expect(built(), "--main-jar=a.jar", extract=None)
+        self.expect({"pom.xml": pom(ACTUATOR)}, extract=None)
+        self.expect({"pom.xml": pom(WEB, more="<packaging>war</packaging>")}, extract=None)
+        self.expect({"A.java": f"//DEPS a:{WEB}:4"}, extract=None)
+        other_launcher = jar("BOOT-INF/lib/spring-boot-4.0.0.jar", texts=MAIN)
+        self.expect({"pom.xml": pom(), "target/shop-1.jar": other_launcher}, "--server",
+                    extract=None)
 
     def test_only_packaged_dependencies_count(self) -> None:
         for text in [

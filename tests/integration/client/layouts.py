@@ -12,7 +12,7 @@ from pathlib import Path
 from unittest import mock
 
 from commands import OK, InFolder
-from scripted import ENV, Run, client, problem
+from scripted import ENV, Run, answer, client, problem
 from uploads import DEPLOYED, HAS, UPLOAD, sha256
 
 
@@ -37,6 +37,23 @@ def packed(run: Run) -> dict[str, bytes]:
 
 def deploy(words: str) -> Run:
     return client(f"deploy f {words}", *UPLOAD, DEPLOYED)
+
+
+class SpringBoot(InFolder):
+    def test_deploy_suggests_extract_for_an_application_with_instances(self) -> None:
+        def advice(words: str, **fields: object) -> str:
+            function = {"name": "f", "version": 1, "kind": "server", "application": True}
+            return client(f"deploy f {words}", *UPLOAD, answer(function | fields, 201)).err
+
+        jar("plain.jar")
+        with zipfile.ZipFile("boot.jar", "w") as archive:
+            archive.writestr("META-INF/MANIFEST.MF",
+                             "Main-Class: org.springframework.boot.loader.JarLauncher\r\n")
+        self.assertIn("add --extract", advice("boot.jar"))
+        for text in (advice("boot.jar --extract"), advice("boot.jar --extract=no"),
+                     advice("plain.jar"), advice("boot.jar", kind="program"),
+                     advice("boot.jar", application=False)):
+            self.assertNotIn("extract", text)
 
 
 class Directories(InFolder):

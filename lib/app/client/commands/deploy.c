@@ -241,6 +241,22 @@ static void suggest_hibernation(const struct client *c, const char *name,
 					  : command);
 }
 
+/* A function that is no application could not have the field. */
+static void suggest_extraction(const struct client *c, const struct client_body *body,
+			       const struct client_reply *reply, bool uses_file)
+{
+	json_auto_t *function = client_reply_json(reply);
+
+	if (c->json || reply->status != 201 || has(body->json, "extract") ||
+	    !json_is_true(json_object_get(function, "application")) ||
+	    strcmp(client_string(function, "kind", "program"), "program") == 0 ||
+	    !client_archive_is_extractable(&body->archive))
+		return;
+	client_complain("a Spring Boot jar starts faster in its extracted layout; to use "
+			"it, add %s",
+			uses_file ? "\"extract\": true to jsl.json" : "--extract");
+}
+
 /* @replacement is NULL if the request changes only what it names. */
 static int store(const struct client *c, const char *method, const char *name,
 		 struct client_body *body, const struct replacement *replacement)
@@ -261,8 +277,10 @@ static int store(const struct client *c, const char *method, const char *name,
 		return refuse_old_gateway(c, "change single settings",
 					  "use deploy with the code and all options");
 	r = print_outcome(&rollout, body->json, &reply, &body->project, replacement);
-	if (replacement != NULL)
+	if (replacement != NULL) {
 		explain_replacement(replacement, &reply);
+		suggest_extraction(c, body, &reply, uses_project_file(replacement));
+	}
 	if (strcmp(method, "PUT") == 0 && client_now_s() - sent_s >= SLOW_START_S)
 		suggest_hibernation(c, name, body->json, &reply,
 				    replacement != NULL &&

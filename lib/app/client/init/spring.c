@@ -9,12 +9,14 @@
 #include <string.h>
 #include <strings.h>
 
+#include "app/client/base/file.h"
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/init/configuration.h"
 #include "app/client/init/frameworks.h"
 #include "app/client/init/servers.h"
 #include "app/client/init/source.h"
+#include "app/client/input/manifest.h"
 #include "base/cleanup.h"
 
 /* The starters are for a project that is not built, and the libraries for its jar. */
@@ -185,6 +187,25 @@ static void plan_web(struct client_plan *p, const struct client_build *b)
 			client_build_differs(b, "server.ssl.client-auth", "none"));
 }
 
+/* A program has no instances, and the extracted layout is only for a single jar. */
+static bool can_extract(const struct client_plan *p, const struct client_build *b)
+{
+	const char *artifact = client_string(p->chosen, "artifact", b->archive);
+	client_automanifest struct client_manifest m = {0};
+
+	if (json_object_get(p->fields, "server") == NULL &&
+	    !json_is_true(json_object_get(p->chosen, "background")))
+		return false;
+	if (artifact == NULL || !client_ends_with(artifact, ".jar") ||
+	    json_object_get(p->chosen, "main_jar") != NULL ||
+	    json_object_get(p->chosen, "class_path") != NULL)
+		return false;
+	if (b->built == NULL)
+		return true;
+	m = client_manifest_read(b->built);
+	return m.has_boot_launcher;
+}
+
 int client_plan_spring(struct client_plan *p, struct client_build *b)
 {
 	if (client_plan_lacks_executable(p, b)) {
@@ -201,5 +222,7 @@ int client_plan_spring(struct client_plan *p, struct client_build *b)
 	p->kind = "a Spring Boot application";
 	client_configuration_read(b, p->chosen, active_profiles);
 	plan_web(p, b);
+	if (can_extract(p, b))
+		json_object_set_new(p->fields, "extract", json_true());
 	return 0;
 }

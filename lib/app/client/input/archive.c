@@ -234,6 +234,17 @@ bool client_archive_fall_back(struct client_archive *a, const char *refusal)
 	return attach_unpacked(a) == 0;
 }
 
+bool client_archive_is_extractable(const struct client_archive *a)
+{
+	client_automanifest struct client_manifest m = {0};
+
+	if (a->path == NULL || json_object_get(a->request, "main_jar") != NULL ||
+	    json_object_get(a->request, "class_path") != NULL)
+		return false;
+	m = client_manifest_read(a->path);
+	return m.has_boot_launcher;
+}
+
 static bool mentions_any(const char *text, const char *const *words)
 {
 	while (*words != NULL && strstr(text, *words) == NULL)

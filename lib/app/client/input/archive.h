@@ -36,6 +36,9 @@ int client_archive_attach(struct client_archive *a, const struct client_project 
 /** If @refusal is about the main_jar of a thin jar, use `jars` and return true. */
 bool client_archive_fall_back(struct client_archive *a, const char *refusal);
 
+/** True if `extract` would change how the attached archive runs. */
+bool client_archive_is_extractable(const struct client_archive *a);
+
 /** If the @failure of a thin jar is about a missing file, say what was uploaded. */
 void client_archive_explain(const struct client_archive *a, const char *failure);
 

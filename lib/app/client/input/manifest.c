@@ -55,6 +55,17 @@ static void set_class_path(json_t *entries, char *value)
 	}
 }
 
+/* The unpacker has the same names; see BootJar.java. */
+static void set_main_class(struct client_manifest *m, const char *value)
+{
+	const char *name = value != NULL ? value + strspn(value, " ") : "";
+
+	m->has_main_class = true;
+	m->has_boot_launcher =
+		strcmp(name, "org.springframework.boot.loader.JarLauncher") == 0 ||
+		strcmp(name, "org.springframework.boot.loader.launch.JarLauncher") == 0;
+}
+
 struct client_manifest client_manifest_parse(struct jsl_bytes text)
 {
 	struct client_manifest m = {.class_path = json_array()};
@@ -65,7 +76,7 @@ struct client_manifest client_manifest_parse(struct jsl_bytes text)
 		const char *name = strsep(&line, ":");
 
 		if (strcasecmp(name, "Main-Class") == 0)
-			m.has_main_class = true;
+			set_main_class(&m, line);
 		else if (strcasecmp(name, "Class-Path") == 0)
 			set_class_path(m.class_path, line);
 	}

@@ -11,7 +11,8 @@
 
 struct client_manifest {
 	bool has_main_class;
-	json_t *class_path; /* the entries of Class-Path, with their %XX decoded */
+	bool has_boot_launcher; /* the Main-Class is Spring Boot's launcher for jars */
+	json_t *class_path;	/* the entries of Class-Path, with their %XX decoded */
 };
 
 #define client_automanifest __attribute__((cleanup(client_manifest_deinit)))
