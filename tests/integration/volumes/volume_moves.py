@@ -5,6 +5,7 @@
 """V7: a volume moves between three peers, whichever node crashes, and survives a lost worker."""
 
 import contextlib
+import glob
 import itertools
 import os
 import sys
@@ -48,7 +49,7 @@ class Case(MoveCase):
             elif step == "creation":
                 wait_for("the new directory", has_directory, interval_s=0.001)
             elif step == "data":
-                wait_for("the data", lambda: list(volumes_of(target).glob("*/*/rows")),
+                wait_for("the data", lambda: glob.glob(f"{volumes_of(target)}/*/*/rows"),
                          interval_s=0.001)
             elif step == "seal":
                 wait_for("the seal", self.shop.volume,
