@@ -69,7 +69,8 @@ static void add_run(struct jsl_runner__command *c, const struct jsl_runner__prof
 	/* The locale C.UTF-8 has no country, and so no currency. */
 	jsl_runner__args(c, (const char *const[]){"-Duser.language=en",
 						  "-Duser.country=US", NULL});
-	jsl_runner__args(c, jsl_runner__rules(p->application)->jit);
+	if (!p->application || !p->launch->lacks_c1) /* it would interpret for longer */
+		jsl_runner__args(c, jsl_runner__rules(p->application)->jit);
 	if (!has_own_collector(p))
 		jsl_runner__args(c, p->memory_mb >= G1_MB_MIN ? g1 : serial);
 	if (p->hibernates)

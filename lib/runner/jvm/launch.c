@@ -52,6 +52,7 @@ static int copy_options(struct jsl_runner__launch *l, const struct jsl_spec *spe
 		if (jsl_jvm_option_agent(option, &len) != NULL)
 			continue;
 		l->has_collector |= jsl_jvm_option_is_collector(option);
+		l->lacks_c1 |= strcmp(option, "-XX:-TieredCompilation") == 0;
 		l->has_free_ratio |= sets_free_ratio(option);
 		if (strncmp(option, STACK_OPTION, strlen(STACK_OPTION)) == 0)
 			l->stack_mb = stack_mb_of(option + strlen(STACK_OPTION));

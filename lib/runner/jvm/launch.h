@@ -15,6 +15,7 @@ struct jsl_runner__launch {
 	char *options[JSL_SPEC_JVM_OPTIONS_MAX +
 		      1]; /* without -javaagent; ends with NULL */
 	bool has_collector;
+	bool lacks_c1;	     /* -XX:-TieredCompilation */
 	bool has_free_ratio; /* an option sets MinHeapFreeRatio or MaxHeapFreeRatio */
 	uint32_t stack_mb;   /* to reserve for each thread because of -Xss; 0: no such
 				option */

@@ -37,7 +37,16 @@ static const struct jsl_runner__rules application_rules = {
 	.box = ARGS(JSL_BOX_APPLICATION),
 	/* A crash prints its summary. The full report would vanish with the sandbox. */
 	.java = ARGS("-XX:ErrorFile=/dev/null", "-Djsl.application=true"),
-	.jit = NO_ARGS,
+	/*
+	 * With the default thresholds, C2 takes two fifths of the CPU time of a
+	 * framework's start, mostly for code that never runs again. Ten times as high,
+	 * they halve that. Code that serves calls still reaches them, so the final speed
+	 * is the same.
+	 */
+	.jit = ARGS("-XX:Tier4InvocationThreshold=50000",
+		    "-XX:Tier4MinInvocationThreshold=6000",
+		    "-XX:Tier4CompileThreshold=150000",
+		    "-XX:Tier4BackEdgeThreshold=400000"),
 	/* The classes of a framework need the same space with any heap. */
 	.metaspace_mb = 192,
 	.metaspace_percent = 25,
