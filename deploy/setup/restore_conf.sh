@@ -60,7 +60,7 @@ draft_sizes() {
 			leave_out functions $key "this machine has only $memory_mb MB"
 	done
 	copy_setting own functions functions hibernation-mb || true
-	for key in slots file-cache-mb unpacked-mb; do
+	for key in slots file-cache-mb unpacked-mb class-archives-mb; do
 		copy_setting own runner runner $key || true
 	done
 }

@@ -33,6 +33,7 @@
 #include <stdbool.h>
 
 #include <jsl/api.h>
+#include <jsl/blob.h>
 #include <jsl/job.h>
 #include <jsl/runner.h>
 
@@ -474,6 +475,51 @@ JSL_API void jsl_instance_resume_start(struct jsl_instance *i);
  * @return µs
  */
 JSL_API uint64_t jsl_instance_runnable_us(const struct jsl_instance *i);
+
+/**
+ * Tells whether the JVM has started with the class archive of its application; see
+ * jsl_runner_opts.class_archives_mb.
+ *
+ * @param i the instance
+ * @return false also before the instance has a JVM
+ */
+JSL_API bool jsl_instance_has_class_archive(const struct jsl_instance *i);
+
+#define JSL_CLASS_LIST_NAME_SIZE 48 /**< For the name of a class list, with its NUL. */
+
+/**
+ * Names the list of classes from which the runner could build the archive of the
+ * instance's application. Another runner that has started the application, with the same
+ * version of the JDK, can provide it: see jsl_runner_class_list().
+ *
+ * @param i             the instance, which need not have a JVM
+ * @param[out] ret_name the name
+ * @return false if the runner has the list already, or does not want one
+ */
+JSL_API bool jsl_instance_lacks_class_list(const struct jsl_instance *i,
+					   char ret_name[JSL_CLASS_LIST_NAME_SIZE]);
+
+/**
+ * Reads a class list for another runner.
+ *
+ * @param r             the runner
+ * @param name          from jsl_instance_lacks_class_list() (borrowed)
+ * @param[out] ret_list the list (given)
+ * @return 0; -ENOENT: the runner has no such list; -ENOMEM; an error of the disk
+ */
+JSL_API int jsl_runner_class_list(const struct jsl_runner *r, const char *name,
+				  struct jsl_blob **ret_list);
+
+/**
+ * Builds the archive of the instance's application from the list of another runner,
+ * unless the list is no longer lacking. The build continues if the instance is freed, and
+ * a failure is only logged.
+ *
+ * @param i    the instance
+ * @param list from jsl_runner_class_list() (borrowed)
+ */
+JSL_API void jsl_instance_add_class_list(struct jsl_instance *i,
+					 const struct jsl_blob *list);
 
 /**
  * Gives a call to a ready instance. The calls of one pass of the loop reach the JVM in

@@ -304,6 +304,14 @@ struct jsl_runner_opts {
 	const char *hibernation_dir;
 	uint64_t
 		hibernation_reserve_mb; /**< Disk space that images leave free, in MiB. */
+	/**
+	 * Disk space in cache_dir for the class archives of applications, in MiB; 0: they
+	 * get none. The first instance of an application with an archive lists the
+	 * classes that it loads, for at most archive_after_ms after its start. The runner
+	 * then builds an archive of them, with which later instances start faster. It
+	 * leaves unpack_reserve_mb free. See also jsl_spec.no_class_archive.
+	 */
+	uint64_t class_archives_mb;
 };
 
 /**

@@ -23,7 +23,7 @@
 
 OPTIONS(jsl_node_opts, policy, bootstrap_text);
 OPTIONS(jsl_node_job_opts, arg, needs);
-OPTIONS(jsl_runner_opts, fit_arg, hibernation_reserve_mb);
+OPTIONS(jsl_runner_opts, fit_arg, class_archives_mb);
 OPTIONS(jsl_election_opts, granularity_us, lease_max_us);
 OPTIONS(jsl_gossip_opts, budget_bytes, headers);
 OPTIONS(jsl_queue_leader_opts, seed, headers);

@@ -7,6 +7,8 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/schedule.c %D%/schedule.h \
 	%D%/sleep_check.c %D%/sleep_check.h \
 	%D%/volume_tasks.c \
+	%D%/cds/app_archive.c %D%/cds/app_archive.h \
+	%D%/cds/app_files.c %D%/cds/app_files.h \
 	%D%/cds/archive_file.c %D%/cds/archive_file.h \
 	%D%/cds/archives.c %D%/cds/archives.h \
 	%D%/cds/builder.c %D%/cds/builder.h \
@@ -31,6 +33,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/call_frame.c %D%/instance/call_frame.h \
 	%D%/instance/calls.c %D%/instance/calls.h \
 	%D%/instance/capture.c %D%/instance/capture.h \
+	%D%/instance/class_list.c \
 	%D%/instance/dump.c %D%/instance/dump.h \
 	%D%/instance/health.c %D%/instance/health.h \
 	%D%/instance/inspect.c \
@@ -46,6 +49,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/streams.c %D%/instance/streams.h \
 	%D%/instance/volume.c \
 	%D%/job/application.c %D%/job/application.h \
+	%D%/job/archiver.c %D%/job/archiver.h \
 	%D%/job/classes.c %D%/job/classes.h \
 	%D%/job/compile.c %D%/job/compile.h \
 	%D%/job/diagnosis.c %D%/job/diagnosis.h \

@@ -161,6 +161,12 @@ int jsl_runner_set_network(struct jsl_runner *r, const char *const *network, siz
 	return err;
 }
 
+int jsl_runner_class_list(const struct jsl_runner *r, const char *name,
+			  struct jsl_blob **ret_list)
+{
+	return jsl_runner__app_read_list(&r->archives.applications.files, name, ret_list);
+}
+
 void jsl_runner_set_image_cache(struct jsl_runner *r, uint64_t bytes)
 {
 	jsl_runner__images_limit_cache(&r->images, bytes);

@@ -11,6 +11,7 @@
 
 #include "base/log.h"
 #include "runner/job/application.h"
+#include "runner/job/archiver.h"
 #include "runner/job/compile.h"
 #include "runner/job/gather.h"
 #include "runner/job/unpacker.h"
@@ -136,6 +137,10 @@ void jsl_runner__start_failed(void *arg, struct jsl_runner__vm *vm, bool rejecte
 	struct jsl_runner *r = arg;
 	const struct jsl_runner__fitness *f = &r->pool.fitness;
 
+	if (rejected && vm->profile.sharing == JSL_SHARING_MAPS) {
+		jsl_runner__archiver_rejected(&r->jobs, vm);
+		return;
+	}
 	if (rejected) {
 		jsl_runner__application_rejected(&r->jobs, vm);
 		return;
@@ -280,6 +285,7 @@ void jsl_runner__work(evutil_socket_t fd, short what, void *arg)
 	(void)what;
 	jsl_runner__vms_reap(&r->vms); /* first, because a job may wait for its volume */
 	admit(r);
+	jsl_runner__archivers_admit(&r->jobs);
 	gather(r);
 	if (r->jobs.lost)
 		replace_waiting(r);

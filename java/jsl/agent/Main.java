@@ -16,6 +16,7 @@ import jsl.agent.error.Traces;
 import jsl.agent.files.JobFiles;
 import jsl.agent.function.HandlerRehearsal;
 import jsl.agent.function.LambdaRehearsal;
+import jsl.agent.jvm.ClassList;
 import jsl.agent.program.MainMethods;
 
 /**
@@ -26,7 +27,7 @@ import jsl.agent.program.MainMethods;
  *
  * The arguments are a mode and its options. With "preview" behind "compile", programs can use
  * the preview features of this Java. A JVM for them has --enable-preview and "run preview".
- * With "junit", the class path has JUnit.
+ * With "junit", the class path has JUnit. With "lists", the JVM lists the classes that it loads.
  */
 public final class Main {
 	private Main() {
@@ -38,6 +39,8 @@ public final class Main {
 		boolean junit = Arrays.asList(args).contains("junit");
 		InputStream in = new FileInputStream(FileDescriptor.in);
 
+		if (Arrays.asList(args).contains("lists"))
+			ClassList.open();
 		if (mode.equals("run"))
 			Runner.serve(in, report(), preview, junit);
 		else if (mode.equals("compile"))

@@ -78,6 +78,7 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 	private boolean onlySamples;
 	private boolean onlyChecks; /* an archive, a checker or a command; nothing is started */
 	private boolean findsHandler;
+	private byte[] classList; /* for an archiver */
 	private byte[] headers = new byte[0];
 	private int returnMax;
 	private boolean isMain; /* the program has a main() */
@@ -106,6 +107,8 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 		}
 		if (type == Frame.UNPACK)
 			runner.end(Unpacker.run(runner.archive, runner.stored));
+		if (type == Frame.ARCHIVE)
+			runner.end(ApplicationArchiver.run(runner.classList, out));
 		if (type != Frame.RUN && type != Frame.START)
 			return;
 		Thread.currentThread().setName("jsl");
@@ -256,6 +259,8 @@ final class Runner implements Frame.Visitor, Launch.Watcher, Thread.UncaughtExce
 			volume = new String(value, StandardCharsets.UTF_8);
 		} else if (tag == Frame.ABSENT_VOLUME) {
 			absentVolume = new String(value, StandardCharsets.UTF_8);
+		} else if (tag == Frame.PART) {
+			classList = value;
 		} else if (tag == Frame.JAVA_AGENT) {
 			agents.add(new String(value, StandardCharsets.UTF_8));
 		} else if (tag == Frame.CHECK) {

@@ -98,7 +98,7 @@ struct jsl_conf {
 		uint32_t slots; /* 0: the number of cores */
 		struct jsl_limits limits;
 		uint32_t stack_mb;
-		uint32_t file_cache_mb, unpacked_mb;
+		uint32_t file_cache_mb, unpacked_mb, class_archives_mb;
 		struct jsl_conf_list classpath;
 		char *user;
 		uint32_t isolation; /* enum jsl_isolation */

@@ -209,6 +209,7 @@ static const struct jsl_conf__key runner_keys[] = {
 	BOOL("archive", runner.archive, 1),
 	BOOL("loopback", runner.loopback, 0),
 	U32("file-cache-mb", runner.file_cache_mb, 1, 16777216, 2048),
+	U32("class-archives-mb", runner.class_archives_mb, 0, 16777216, 4096),
 	U32("unpacked-mb", runner.unpacked_mb, 1, 16777216, 2048),
 	{0},
 };

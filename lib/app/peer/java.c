@@ -98,6 +98,7 @@ void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	snprintf(parts->archive, sizeof(parts->archive), "%s/archive", data_dir);
 	if (conf->runner.archive)
 		ret_opts->cache_dir = parts->archive;
+	ret_opts->class_archives_mb = conf->runner.class_archives_mb;
 	ret_opts->hibernation_dir = hibernation_dir(conf, data_dir);
 	ret_opts->hibernation_reserve_mb = jsl_conf_disk_reserve(conf) >> 20;
 	set_unpacking(conf, parts, data_dir, ret_opts);

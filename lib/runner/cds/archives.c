@@ -358,6 +358,21 @@ static bool can_reach(struct jsl_runner__archives *a)
 	return true;
 }
 
+/** Without a sandbox, the paths of an application's jars differ in each start. */
+static void init_applications(struct jsl_runner__archives *a,
+			      const struct jsl_runner_opts *opts)
+{
+	struct jsl_runner__app_files *files = &a->applications.files;
+
+	if (a->host->isolation == JSL_ISOLATION_NONE || opts->class_archives_mb == 0)
+		return;
+	a->applications.host = a->host;
+	jsl_list_init(&a->applications.all);
+	files->dir = jsl_format("%s/applications", a->dir);
+	files->max_bytes = jsl_min(opts->class_archives_mb, UINT32_MAX) << 20;
+	files->reserve_bytes = jsl_min(opts->unpack_reserve_mb, UINT32_MAX) << 20;
+}
+
 void jsl_runner__archives_init(struct jsl_runner__archives *a,
 			       struct jsl_runner__vms *vms,
 			       const struct jsl_runner_opts *opts,
@@ -383,6 +398,7 @@ void jsl_runner__archives_init(struct jsl_runner__archives *a,
 		a->host->jar_by_path = true;
 		a->first = true;
 		look_in(a, 0);
+		init_applications(a, opts);
 		return;
 	}
 	free(a->dir);
@@ -395,6 +411,7 @@ void jsl_runner__archives_deinit(struct jsl_runner__archives *a)
 {
 	if (event_initialized(&a->look))
 		event_del(&a->look);
+	jsl_runner__app_archives_deinit(&a->applications);
 	free(a->dir);
 }
 

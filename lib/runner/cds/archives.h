@@ -13,6 +13,7 @@
 #include <event2/event_struct.h>
 #include <stdbool.h>
 
+#include "runner/cds/app_archive.h"
 #include "runner/cds/builder.h"
 
 /* A JVM that starts without an archive causes a look after archive_after_ms; this is its
@@ -35,6 +36,7 @@ struct jsl_runner__archives {
 	bool first;	    /* the next look is the first: it only adopts archives */
 	uint64_t lacked_us; /* since when an archive is missing; 0: none is */
 	struct jsl_runner__builder builder;
+	struct jsl_runner__app_archives applications;
 };
 
 /** On an error the runner works without archives; @why has the reason. */

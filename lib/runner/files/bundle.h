@@ -75,6 +75,7 @@ struct jsl_runner__bundle {
 	char *newest;  /* the file that needs this Java, as a message names it */
 	struct evbuffer *manifest; /* fields for the run frame */
 	bool grants;		   /* JarLauncher.java has attributes to apply */
+	bool has_agent;		   /* one of them is a Launcher-Agent-Class */
 	bool incomplete;	   /* a part of the report was lost */
 	/* if it is refused or has failed */
 	enum jsl_status status;

@@ -144,6 +144,7 @@ static bool end_call(struct jsl_instance *i, const struct jsl_runner__report *re
 		take_end(i, call, report, now);
 	jsl_runner__calls_leave(&i->calls, call, now);
 	jsl_runner__life_rest(i, now);
+	jsl_runner__class_list_called(i);
 	return true;
 }
 
@@ -224,6 +225,10 @@ static bool on_frame(void *arg, const struct jsl_runner__frame *frame)
 	}
 	if (frame->type == JSL_FRAME_ENDED || frame->type == JSL_FRAME_AWAITS) {
 		jsl_runner__run_frame(i->job, frame);
+		return true;
+	}
+	if (frame->type == JSL_FRAME_CLASS_LIST) {
+		jsl_runner__class_list_take(i, frame);
 		return true;
 	}
 	jsl_runner__mask_fields(i->job->mask, frame->fields, frame->len);
@@ -384,6 +389,7 @@ static void on_release(void *arg)
 	if (i->dump != NULL)
 		jsl_runner__life_end_dump(i, -ESHUTDOWN, instance_now_us(i));
 	jsl_runner__capture_abort(&i->capture, -ESHUTDOWN);
+	jsl_runner__class_list_end(i);
 	i->peak_bytes = jsl_instance_peak_memory(i);
 	i->cpu_us = jsl_instance_cpu_us(i);
 	i->has_synced = jsl_instance_has_synced(i);
@@ -438,6 +444,7 @@ static int start(struct jsl_runner_job *job, struct jsl_runner__pooled *jvm)
 	i->vm = jvm->vm;
 	i->input.unsent = i->vm->to_vm;
 	init_sleep(i);
+	jsl_runner__class_list_begin(i);
 	if (is_paused(i))
 		jsl_runner__pause_apply(i);
 	i->streams.opts.max_streams = jsl_runner__stream_capacity(&i->vm->profile);
@@ -701,6 +708,7 @@ static int make_job(struct jsl_instance *i, const struct jsl_spec *spec)
 		i->job->streams = (uint32_t)i->opts.max_streams;
 	if (i->job->launch != NULL)
 		i->job->launch->owner = i->opts.owner;
+	jsl_runner__class_list_init(i, spec);
 	if (i->opts.volume_path != NULL && i->opts.only_checks != 0)
 		err = jsl_runner__frame_put_text(i->job->program, JSL_TAG_ABSENT_VOLUME,
 						 jsl_steal(&i->opts.volume_path));

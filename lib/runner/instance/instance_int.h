@@ -5,8 +5,8 @@
 /*
  * One instance. instance.c connects it to its JVM and to the application, and life.c
  * moves it through its states, of which start.c has the first. volume.c has its volume
- * and its pauses, background.c the instances that take no calls, and inspect.c the
- * functions that look into it.
+ * and its pauses, background.c the instances that take no calls, inspect.c the
+ * functions that look into it, and class_list.c its part in a class archive.
  */
 
 #include "base/clock.h"
@@ -39,6 +39,13 @@ struct instance_pause {
 	void *arg;
 };
 
+struct instance_class_list {
+	bool has_archive, was_ready, was_called;
+	struct evbuffer
+		*text;	    /* NULL: the JVM lists no classes, or the list is complete */
+	struct event timer; /* only with @text */
+};
+
 struct jsl_instance {
 	struct jsl_list link;		   /* in set->all */
 	struct jsl_runner__instances *set; /* NULL: the runner was freed */
@@ -49,6 +56,7 @@ struct jsl_instance {
 	enum instance_state state;
 	struct instance_start start;
 	struct instance_pause pause;
+	struct instance_class_list class_list;
 	struct jsl_runner_job *job; /* NULL: its result was delivered */
 	/* The next four members are set only while the instance owns a JVM. */
 	struct jsl_runner__vm *vm;
@@ -139,6 +147,19 @@ uint64_t jsl_runner__start_deadline(const struct jsl_instance *i, uint64_t now);
 
 /** End a start that has timed out. */
 void jsl_runner__start_check(struct jsl_instance *i, uint64_t now);
+
+/** Give the new job of the instance its archive, if it may have one. */
+void jsl_runner__class_list_init(struct jsl_instance *i, const struct jsl_spec *spec);
+
+/** The instance has got its JVM, is ready, has ended a call, or gives up its JVM. */
+void jsl_runner__class_list_begin(struct jsl_instance *i);
+void jsl_runner__class_list_started(struct jsl_instance *i);
+void jsl_runner__class_list_called(struct jsl_instance *i);
+void jsl_runner__class_list_end(struct jsl_instance *i);
+
+/** Take a frame CLASS_LIST. */
+void jsl_runner__class_list_take(struct jsl_instance *i,
+				 const struct jsl_runner__frame *frame);
 
 /** Adapt @spec, before its job is made, if the instance takes no calls. */
 void jsl_runner__background_init(struct jsl_instance *i, struct jsl_spec *spec);

@@ -101,6 +101,7 @@ void jsl_runner__life_started(struct jsl_instance *i, uint64_t now)
 	if (i->state != STARTING)
 		return;
 	jsl_runner__vm_favor_jit(i->vm);
+	jsl_runner__class_list_started(i);
 	warn_of_probe(i);
 	jsl_runner__diagnose_streams(i->job, i->streams.opts.max_streams);
 	facts->awaited_port = 0;

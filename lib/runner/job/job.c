@@ -29,6 +29,9 @@ static void add_application(const struct jsl_runner_job *job,
 	p->processors = job->host->applications.processors;
 	p->reserved_stack_mb = job->launch->stack_mb;
 	p->concurrency = job->concurrency;
+	p->sharing = job->sharing;
+	if (job->sharing != JSL_SHARING_BUILDS)
+		p->app_archive = job->app_archive;
 }
 
 void jsl_runner__job_profile(const struct jsl_runner_job *job, enum jsl_runner__kind kind,
@@ -358,6 +361,8 @@ static void drop_volume(struct jsl_runner_job *job)
 void jsl_runner__job_drop_files(struct jsl_runner_job *job)
 {
 	drop_volume(job);
+	if (job->sharing != JSL_SHARING_BUILDS)
+		jsl_runner__app_archive_put(jsl_steal(&job->app_archive));
 	jsl_runner__files_deinit(&job->files);
 	if (job->bundle == NULL)
 		return;
@@ -385,6 +390,7 @@ void jsl_runner__job_free(struct jsl_runner_job *job)
 	jsl_runner__job_drop_files(job);
 	jsl_runner__sockets_deinit(&job->sockets);
 	jsl_runner__launch_free(job->launch);
+	jsl_runner__app_archive_put(job->app_archive);
 	free(job->refusal);
 	free(job->health_path);
 	jsl_runner__output_deinit(&job->output);
@@ -418,6 +424,8 @@ void jsl_runner__jobs_init(struct jsl_runner__jobs *jobs, struct jsl_runner__poo
 	jsl_list_init(&jobs->waiting);
 	jsl_list_init(&jobs->active);
 	jsl_list_init(&jobs->finished);
+	jsl_list_init(&jobs->archivers);
+	jobs->archiving.file.fd = -1;
 }
 
 static void free_all(struct jsl_list *list)
@@ -434,6 +442,8 @@ void jsl_runner__jobs_deinit(struct jsl_runner__jobs *jobs)
 	free_all(&jobs->waiting);
 	free_all(&jobs->active);
 	free_all(&jobs->finished);
+	free_all(&jobs->archivers);
+	jsl_io_close(&jobs->archiving.file.fd);
 	jsl_runner__cpu_shares_deinit(&jobs->shares);
 	jsl_runner__classes_deinit(&jobs->classes);
 }

@@ -116,6 +116,8 @@ struct jsl_runner_job {
 	uint32_t concurrency; /* calls that its limits allow for; 0: none */
 	uint32_t streams;     /* the same for the detached calls of a server */
 	bool hibernates;
+	struct jsl_runner__app_archive *app_archive; /* NULL: none */
+	enum jsl_runner__sharing sharing;  /* LISTS: it can; BUILDS: it is an archiver */
 	struct jsl_runner__volume *volume; /* NULL: none */
 	bool is_paused;			   /* no run JVM is started for it */
 	bool has_input_file;
@@ -144,6 +146,15 @@ struct jsl_runner_job {
 	struct jsl_runner__result result;
 };
 
+/** The state of the one archiver that runs; see archiver.h. */
+struct jsl_runner__archiving {
+	bool is_running;
+	uint32_t edition; /* of the JDK */
+	struct jsl_runner__app_name name;
+	struct jsl_runner__app_writer file;
+	int err; /* of that file */
+};
+
 /** All jobs of a runner, and the lower layers that they use (borrowed). */
 struct jsl_runner__jobs {
 	struct jsl_runner__host *host;
@@ -155,6 +166,8 @@ struct jsl_runner__jobs {
 	struct jsl_runner__classes classes;
 	struct jsl_runner__cpu_shares shares;
 	struct jsl_list waiting, active, finished;
+	struct jsl_list archivers; /* that wait for their turn, or have a JVM */
+	struct jsl_runner__archiving archiving;
 	uint32_t n_active; /* jobs that have a slot */
 	bool lost;	   /* a JVM was killed from outside during a job */
 	uint64_t last_network_id, last_launch_id, last_volume_id;

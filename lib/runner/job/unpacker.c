@@ -61,6 +61,7 @@ static void on_field(struct jsl_runner_job *job, const struct jsl_runner__field 
 				    jsl_min(f->len, (uint32_t)LABEL_MAX));
 	} else if ((grant || f->tag == JSL_TAG_MAIN_CLASS) && f->len > 0) {
 		b->grants = b->grants || grant;
+		b->has_agent = b->has_agent || f->tag == JSL_TAG_LAUNCHER_AGENT;
 		if (evbuffer_get_length(b->manifest) + f->len > MANIFEST_MAX ||
 		    jsl_runner__frame_put(b->manifest, f->tag, f->data, f->len) != 0)
 			b->incomplete = true;

@@ -73,7 +73,8 @@ static void add_library_links(struct jsl_runner__command *c)
 static void add_jar(struct jsl_runner__command *c, const struct jsl_runner__host *host,
 		    const struct jsl_runner__profile *p)
 {
-	bool for_archive = p->archive != NULL || p->kind == JSL_VM_ARCHIVER;
+	bool for_archive = p->archive != NULL || p->kind == JSL_VM_ARCHIVER ||
+			   p->sharing == JSL_SHARING_BUILDS;
 
 	if ((host->jar_by_path && for_archive) || avoids_copy(host, p, host->jar))
 		jsl_runner__args_mount(c, "--ro-bind", host->jar, JAR_IN_BOX);

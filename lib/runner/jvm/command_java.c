@@ -15,6 +15,12 @@ static void add_agent(struct jsl_runner__command *c, const struct jsl_runner__ho
 		jsl_runner__arg(c, "-XX:SharedArchiveFile=%s",
 				host->isolation == JSL_ISOLATION_NONE ? p->archive
 								      : ARCHIVE_IN_BOX);
+	if (p->sharing == JSL_SHARING_MAPS)
+		jsl_runner__args(c,
+				 (const char *const[]){"-Xshare:on",
+						       "-XX:+VerifySharedSpaces", NULL});
+	if (p->sharing == JSL_SHARING_LISTS) /* see ClassList.java */
+		jsl_runner__arg(c, "-XX:DumpLoadedClassList=/tmp/.jsl-classes");
 	if (jsl_runner__command_has_twin(host, p))
 		jsl_runner__arg(c, "-agentpath:" TWIN_IN_BOX);
 	jsl_runner__add_class_path(c, host, p);
@@ -26,6 +32,8 @@ static void add_agent(struct jsl_runner__command *c, const struct jsl_runner__ho
 		jsl_runner__arg(c, "%s", jsl_runner__command_mode(p->archive_of));
 	if (p->junit)
 		jsl_runner__arg(c, "junit");
+	if (p->sharing == JSL_SHARING_LISTS)
+		jsl_runner__arg(c, "lists");
 }
 
 static bool has_own_collector(const struct jsl_runner__profile *p)

@@ -12,6 +12,7 @@
 #include "runner/host/jdk.h"
 #include "spec/volume_path.h"
 
+struct jsl_runner__app_archive;
 struct jsl_runner__bundle;
 struct jsl_runner__files;
 struct jsl_runner__launch;
@@ -21,6 +22,14 @@ enum jsl_runner__kind {
 	JSL_VM_COMPILER,
 	JSL_VM_RUN,
 	JSL_VM_ARCHIVER /* builds an archive for JVMs of another kind */
+};
+
+/** What a JVM does about the class archive of its application; see cds/app_archive.h. */
+enum jsl_runner__sharing {
+	JSL_SHARING_NONE,
+	JSL_SHARING_LISTS, /* the classes that it loads */
+	JSL_SHARING_BUILDS,
+	JSL_SHARING_MAPS /* its start fails if Java cannot do that */
 };
 
 /* A relative path gets the working directory as its prefix. */
@@ -74,6 +83,10 @@ struct jsl_runner__profile {
 	uint32_t concurrency;	    /* calls that its limits allow for from the start */
 	uint32_t streams;	    /* connections to its server beyond those calls */
 	bool hibernates;	    /* its heap can shrink, and it may load jsl-twin.so */
+	/* The pool settles the first of these by the second. Neither is compared. */
+	enum jsl_runner__sharing sharing;
+	struct jsl_runner__app_archive
+		*app_archive; /* borrowed for the start; may be NULL */
 	/* A JVM with a volume serves only the job that has it. */
 	uint64_t volume_id;			 /* 0: none */
 	const struct jsl_runner__volume *volume; /* borrowed for the start */

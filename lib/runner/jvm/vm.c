@@ -883,6 +883,7 @@ int jsl_runner__vm_new(struct jsl_runner__vm **ret_vm, struct jsl_runner__vms *v
 	err = jsl_runner__vm_spawn(vm);
 	vm_watch(vm); /* also after an error: the clean-up removes these events */
 	vm->profile.archive = NULL; /* these are borrowed for the start */
+	vm->profile.app_archive = NULL;
 	vm->profile.files = NULL;
 	vm->profile.sockets = NULL;
 	vm->profile.launch = NULL;

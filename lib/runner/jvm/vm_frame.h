@@ -91,6 +91,12 @@
  *
  * In all these cases ENDED may have the outcome REFUSED with a MESSAGE.
  *
+ * Class archives
+ *
+ * An instance whose JVM lists its classes sends that list in CLASS_LIST frames. ARCHIVE
+ * to a run JVM has the list in PART. The agent responds with the archive, in the PART of
+ * further ARCHIVE frames, and with ENDED.
+ *
  * Tests
  *
  * RUN with JUNIT runs the tests among the types, or among those that ARG names. The agent
@@ -136,20 +142,21 @@ enum jsl_runner__frame_type {
 	JSL_FRAME_DAMAGED = 26, /* the JVM is unfit for calls; precedes the FAILED */
 	JSL_FRAME_SKIPPED = 27, /* ID: the call was not started */
 	JSL_FRAME_SYNCED = 28,	/* the ID of a SYNC */
-	JSL_FRAME_EXHAUSTED = 29, /* no fields: the JVM has run out of memory */
-	JSL_FRAME_HEAD = 30,	  /* ID, CODE, HEADERS; ENDLESS for an event stream */
-	JSL_FRAME_FINISHED = 31,  /* ID */
-	JSL_FRAME_DATA = 33,	  /* ID, BODY; these five go in both directions */
-	JSL_FRAME_END = 34,	  /* ID */
-	JSL_FRAME_ABORT = 35,	  /* ID */
-	JSL_FRAME_WINDOW = 36,	  /* ID, CREDIT */
-	JSL_FRAME_STOP = 37,	  /* ID */
-	JSL_FRAME_PREPARED = 38,  /* the ID of a PREPARE */
-	JSL_FRAME_HEAP = 45,	  /* USED_KB, whenever that has changed */
-	JSL_FRAME_CAPTURED = 46,  /* ID (0: unknown), MESSAGE (empty: success); W33 */
-	JSL_FRAME_AWAITS = 55,	  /* PORT, OTHER_PORT, PROBE, IDLE */
-	JSL_FRAME_PROBED = 56,	  /* PROBE */
-	JSL_FRAME_LISTENS = 57,	  /* no fields: a command has opened the PORT */
+	JSL_FRAME_EXHAUSTED = 29,  /* no fields: the JVM has run out of memory */
+	JSL_FRAME_HEAD = 30,	   /* ID, CODE, HEADERS; ENDLESS for an event stream */
+	JSL_FRAME_FINISHED = 31,   /* ID */
+	JSL_FRAME_DATA = 33,	   /* ID, BODY; these five go in both directions */
+	JSL_FRAME_END = 34,	   /* ID */
+	JSL_FRAME_ABORT = 35,	   /* ID */
+	JSL_FRAME_WINDOW = 36,	   /* ID, CREDIT */
+	JSL_FRAME_STOP = 37,	   /* ID */
+	JSL_FRAME_PREPARED = 38,   /* the ID of a PREPARE */
+	JSL_FRAME_HEAP = 45,	   /* USED_KB, whenever that has changed */
+	JSL_FRAME_CAPTURED = 46,   /* ID (0: unknown), MESSAGE (empty: success); W33 */
+	JSL_FRAME_CLASS_LIST = 47, /* PART */
+	JSL_FRAME_AWAITS = 55,	   /* PORT, OTHER_PORT, PROBE, IDLE */
+	JSL_FRAME_PROBED = 56,	   /* PROBE */
+	JSL_FRAME_LISTENS = 57,	   /* no fields: a command has opened the PORT */
 	JSL_FRAME_TEST = 63 /* ID, NAME, TEST_CLASS, MESSAGE, TEST_STATE, TEST_TOTALS */
 };
 

@@ -292,7 +292,7 @@ static enum jsl_runner__pid_ns pid_ns(struct jsl_runner__host *host)
 	return host->pid_ns;
 }
 
-/** Build the command, and add the shortcut to the volume to @o if it needs one. */
+/** Build the command, and add the shortcuts that it needs to @o. */
 static int make_command(const struct jsl_runner__vm *vm, struct jsl_runner__child_opts *o,
 			struct jsl_runner__command *ret_c)
 {
@@ -305,6 +305,9 @@ static int make_command(const struct jsl_runner__vm *vm, struct jsl_runner__chil
 							seen.dir);
 		p.volume = &seen;
 	}
+	if (p.sharing == JSL_SHARING_MAPS)
+		p.archive =
+			jsl_runner__shortcut(&o->shortcuts, &vm->host->user, p.archive);
 	return jsl_runner__command_init(ret_c, vm->host, &p);
 }
 

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/util.h"
@@ -175,7 +176,8 @@ static void on_start_failed(void *arg, const char *layer, const char *why)
 	if (e->start_failed)
 		return;
 	e->start_failed = true;
-	if (p->has_options && layer == NULL && e->vm->exit.reported) {
+	if ((p->has_options || p->sharing == JSL_SHARING_MAPS) && layer == NULL &&
+	    e->vm->exit.reported) {
 		pool->start_failed(pool->arg, e->vm, true);
 		return;
 	}
@@ -297,10 +299,14 @@ static int start(struct jsl_runner__pool *pool, const struct jsl_runner__profile
 		 bool background)
 {
 	struct jsl_runner__profile with_archive = *p;
+	jsl_autofree char *own = NULL;
 	int err;
 
 	jsl_runner__pool_refresh_jdk(pool, jsl_runner__jdks_of(pool->host, p->jdk));
-	with_archive.archive = jsl_runner__archives_use(pool->archives, p);
+	if (p->app_archive != NULL)
+		own = jsl_runner__app_archive_choose(p->app_archive, &with_archive);
+	with_archive.archive =
+		own != NULL ? own : jsl_runner__archives_use(pool->archives, p);
 	err = add(pool, &with_archive, background && pool->host->can_background);
 	if (err != 0)
 		jsl_runner__fitness_spawn_failed(&pool->fitness, p, err);

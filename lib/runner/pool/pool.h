@@ -40,8 +40,9 @@ struct jsl_runner__pooled {
 };
 
 /**
- * @vm has ended before a job got it. If it has @rejected the user's options, its output
- * has the reason. Otherwise pool->fitness has it.
+ * @vm has ended before a job got it. It may have @rejected its application's archive, or
+ * else the user's options, and then its output has the reason. Otherwise pool->fitness
+ * has it.
  */
 typedef void (*jsl_runner__start_failed_fn)(void *arg, struct jsl_runner__vm *vm,
 					    bool rejected);

@@ -10,6 +10,7 @@ import jsl.agent.call.Call;
 import jsl.agent.call.Failure;
 import jsl.agent.call.Handler;
 import jsl.agent.inspect.Inspector;
+import jsl.agent.jvm.ClassList;
 import jsl.agent.jvm.Threads;
 import jsl.agent.protocol.Deployment;
 import jsl.agent.protocol.Frame;
@@ -128,6 +129,7 @@ public final class Instance implements Call.Host, Server.Host {
 	}
 
 	private void sendStarted() {
+		ClassList.started(out);
 		synchronized (out) {
 			out.begin(Frame.STARTED);
 			out.end();
@@ -165,6 +167,8 @@ public final class Instance implements Call.Host, Server.Host {
 		out.release();
 		if (serverClient != null)
 			serverClient.closeIdleConnections();
+		ClassList.report(out);
+		ClassList.close();
 		Hibernation.prepare(reader, log.err);
 		if (serverReadiness != null)
 			serverReadiness.expectSleep();

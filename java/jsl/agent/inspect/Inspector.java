@@ -5,15 +5,16 @@ import java.io.File;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import jsl.agent.jvm.ClassList;
 import jsl.agent.jvm.ClassPath;
 import jsl.agent.jvm.Threads;
 import jsl.agent.protocol.Frame;
 import jsl.agent.protocol.FrameWriter;
 
 /**
- * The thread that samples the heap and serves captures. A request is a file instead of a frame,
- * because no thread reads frames while all handlers are busy. Without a request, this thread
- * allocates nothing.
+ * The thread that samples the heap, sends the class list and serves captures. A request is a file
+ * instead of a frame, because no thread reads frames while all handlers are busy. Without a
+ * request, this thread allocates nothing.
  */
 public final class Inspector extends Thread {
 	/** An idle instance is frozen after a second, and its last sample must come before that. */
@@ -43,6 +44,7 @@ public final class Inspector extends Thread {
 		for (;;) {
 			try {
 				reportHeap();
+				ClassList.report(out);
 				Threads.pause(INTERVAL_NS);
 				if (requestFile.exists())
 					serve(Request.read(requestFile));

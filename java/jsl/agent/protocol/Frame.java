@@ -54,6 +54,7 @@ public final class Frame {
 	public static final int PREPARED = 38; /* the ID of a PREPARE */
 	public static final int HEAP = 45; /* USED_KB */
 	public static final int CAPTURED = 46; /* ID (0: unknown), MESSAGE (empty: success) */
+	public static final int CLASS_LIST = 47; /* PART */
 	public static final int AWAITS = 55; /* PORT, OTHER_PORT, PROBE: the progress of a start */
 	public static final int PROBED = 56; /* PROBE: the result of a health check */
 	public static final int LISTENS = 57; /* no fields: a command has opened the PORT */
@@ -78,7 +79,7 @@ public final class Frame {
 	public static final int RETURN_MAX = 10; /* u32: how many bytes run() may return */
 	public static final int NAME = 11; /* a type, or the version of the JDK */
 	public static final int WORN = 12; /* empty: replace this compiler */
-	public static final int PART = 13; /* the next bytes of the archive */
+	public static final int PART = 13; /* the next bytes of an archive or a class list */
 	public static final int MAIN = 14; /* the binary name of the class to start */
 	public static final int FILE = 15; /* u32 size, name; the content follows the frame */
 	public static final int THREW = 16; /* u8: the outcome of the exception of a void run() */

@@ -32,6 +32,7 @@ static const char *const local_settings[] = {
 	"cluster.join=",
 	"cluster.secret-file=",
 	"runner.cgroup=",
+	"runner.class-archives-mb=",
 	"runner.classpath=",
 	"runner.file-cache-mb=",
 	"runner.jdk.",
