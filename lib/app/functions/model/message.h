@@ -34,6 +34,8 @@ enum jsl_message_kind {
 	JSL_MESSAGE_ACCESS,  /* AccessLines follow, and the reply is empty */
 	JSL_MESSAGE_CHALLENGE, /* between gateways; see challenge_fetch.h */
 	JSL_MESSAGE_INPUT, /* a CommandInput follows, and the reply is a CommandReply */
+	JSL_MESSAGE_CLASS_LIST, /* between workers: a name follows, and the reply is that
+				   list */
 };
 
 /** The fields of a call that the router sets each time that it sends the call. */

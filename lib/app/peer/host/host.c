@@ -137,7 +137,7 @@ static void on_timer(evutil_socket_t fd, short what, void *arg)
 		host_members_changed(h);
 	host__schedule(h, host__drain(h, now_us));
 	host__act(h, now_us);
-	host__stand_by(h);
+	host__schedule(h, host__stand_by(h, now_us));
 	host__schedule(h, host__diagnose(h, now_us));
 	host__schedule(h, host__log_abandoned(h, now_us));
 	host__schedule(h, host__remember(h, now_us));
@@ -193,6 +193,9 @@ void host_take(struct host *h, const struct jsl_node_request *request)
 	case JSL_MESSAGE_COUNTS: reply = host__counts(h, query_of(request->data)); break;
 	case JSL_MESSAGE_INSTANCES:
 		reply = host__list_instances(h, query_of(request->data));
+		break;
+	case JSL_MESSAGE_CLASS_LIST:
+		reply = host__class_list(h, query_of(request->data));
 		break;
 	case JSL_MESSAGE_CAPTURE:
 		host__capture(h, request->id, query_of(request->data));

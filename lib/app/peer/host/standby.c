@@ -1,14 +1,23 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The worker that would take a disk over fills its caches with the code of that disk's
- * functions (O4). For each in turn, it begins a start and ends it when the volume is
- * needed.
+ * The worker that would take a disk over, or to which a volume is moving, fills its
+ * caches with the code of those functions (O4). For each in turn, it begins a start and
+ * ends it when the volume is needed. Before that, it asks the volume's worker for the
+ * class list, from which it builds the archive (W35). A list appears only after a start,
+ * so the passes are repeated with growing pauses.
  */
+
+#include <string.h>
 
 #include "app/peer/host/host_int.h"
 #include "app/store/model/disks.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/util.h"
+
+#define PAUSE_MIN_US	UINT64_C(5000000)
+#define PAUSE_MAX_US	UINT64_C(3600000000)
+#define LIST_TIMEOUT_MS 30000
 
 static bool stands_by(const struct host *h, const Store__DiskView *view)
 {
@@ -17,10 +26,12 @@ static bool stands_by(const struct host *h, const Store__DiskView *view)
 
 static bool is_wanted(const struct host *h, const Store__Endpoint *e)
 {
-	return e->newest && e->kind == STORE__ENDPOINT__KIND__HANDLER &&
-	       e->volume != NULL &&
-	       stands_by(h,
-			 jsl_disks_find(jsl_catalog_disks(h->catalog), e->volume->disk));
+	const Store__Volume *v = e->volume;
+
+	if (!e->newest || e->kind != STORE__ENDPOINT__KIND__HANDLER || v == NULL)
+		return false;
+	return (v->move != NULL && v->move->worker == h->owner->self->id) ||
+	       stands_by(h, jsl_disks_find(jsl_catalog_disks(h->catalog), v->disk));
 }
 
 static void finish(void *arg)
@@ -28,9 +39,51 @@ static void finish(void *arg)
 	struct host *h = arg;
 
 	jsl_instance_free(jsl_steal(&h->standby.jvm));
-	h->standby.number = 0;
+	if (h->standby.request_id != 0)
+		jsl_node_cancel_request(h->node, h->standby.request_id);
+	h->standby.number = h->standby.request_id = 0;
 	host__schedule(h, jsl_now_us());
 }
+
+/* ---- class lists ---- */
+
+struct jsl_blob *host__class_list(const struct host *h, struct jsl_bytes query)
+{
+	char name[JSL_CLASS_LIST_NAME_SIZE] = "";
+	struct jsl_blob *list = NULL;
+
+	memcpy(name, query.data, jsl_min(query.len, sizeof(name) - 1));
+	(void)jsl_runner_class_list(h->runner, name, &list);
+	return list;
+}
+
+static void on_class_list(void *arg, const struct jsl_node_reply *reply)
+{
+	struct host *h = arg;
+
+	h->standby.request_id = 0;
+	if (reply->err == 0 && reply->data != NULL && jsl_blob_len(reply->data) > 0)
+		jsl_instance_add_class_list(h->standby.jvm, reply->data);
+	finish(h);
+}
+
+static void on_needs_volume(void *arg)
+{
+	struct host *h = arg;
+	const Store__Endpoint *e = jsl_catalog_get(h->catalog, h->standby.number);
+	char query[1 + JSL_CLASS_LIST_NAME_SIZE] = {JSL_MESSAGE_CLASS_LIST};
+	jsl_autounref struct jsl_blob *request = NULL;
+
+	if (e != NULL && e->volume != NULL &&
+	    jsl_instance_lacks_class_list(h->standby.jvm, query + 1))
+		request = jsl_blob_new(query, strlen(query));
+	if (request == NULL ||
+	    jsl_node_request(h->node, e->volume->worker, request, LIST_TIMEOUT_MS,
+			     on_class_list, h, &h->standby.request_id) < 0)
+		finish(h);
+}
+
+/* ---- passes ---- */
 
 static void on_end(void *arg, const struct jsl_result *why)
 {
@@ -61,7 +114,8 @@ static int prepare(struct host *h, const Store__Endpoint *e, const struct jsl_bl
 	opts = host__instance_opts(&settings, &own);
 	opts.volume_path = e->volume->path;
 	opts.arg = h;
-	opts.on_ready = opts.on_needs_volume = finish;
+	opts.on_ready = finish;
+	opts.on_needs_volume = on_needs_volume;
 	opts.on_answer = on_answer;
 	opts.on_end = on_end;
 	r = jsl_instance_new(&h->standby.jvm, h->runner, &opts);
@@ -79,13 +133,20 @@ static void on_code(void *arg, uint64_t number, const Store__Endpoint *e,
 		finish(h);
 }
 
+static void pass_from(struct host *h, uint64_t number)
+{
+	h->standby.passed = jsl_min(h->standby.passed, number);
+	h->standby.pause_us = PAUSE_MIN_US;
+	host__schedule(h, jsl_now_us());
+}
+
 static void on_change(void *arg, uint64_t number)
 {
 	struct host *h = arg;
 	const Store__Endpoint *e = jsl_catalog_get(h->catalog, number);
 
 	if (e != NULL && is_wanted(h, e))
-		h->standby.passed = jsl_min(h->standby.passed, number - 1);
+		pass_from(h, number - 1);
 }
 
 static void on_disks(void *arg)
@@ -97,22 +158,28 @@ static void on_disks(void *arg)
 	for (size_t i = 0; all != NULL && i < all->n_of; i++)
 		digest ^= stands_by(h, all->of[i]) ? all->of[i]->disk->id : 0;
 	if (digest != h->standby.digest)
-		h->standby.passed = 0;
+		pass_from(h, 0);
 	h->standby.digest = digest;
-	host__schedule(h, jsl_now_us());
 }
 
-void host__stand_by(struct host *h)
+uint64_t host__stand_by(struct host *h, uint64_t now_us)
 {
 	struct host_standby *s = &h->standby;
 	const Store__Endpoint *e;
 
-	while (s->digest != 0 && s->number == 0 &&
+	if (s->number == 0 && s->again_us != 0 && now_us >= s->again_us) {
+		s->passed = s->again_us = 0;
+		s->pause_us = jsl_min(2 * s->pause_us, PAUSE_MAX_US);
+	}
+	while (s->pause_us != 0 && s->number == 0 &&
 	       (e = jsl_catalog_next(h->catalog, s->passed)) != NULL) {
 		s->passed = e->number;
-		if (is_wanted(h, e) && jsl_catalog_fetch(h->catalog, e->number) == 0)
-			s->number = e->number;
+		if (!is_wanted(h, e) || jsl_catalog_fetch(h->catalog, e->number) < 0)
+			continue;
+		s->number = e->number;
+		s->again_us = now_us + s->pause_us;
 	}
+	return s->number == 0 && s->again_us != 0 ? s->again_us : UINT64_MAX;
 }
 
 void host__init_standby(struct host *h)
@@ -127,5 +194,7 @@ void host__init_standby(struct host *h)
 void host__free_standby(struct host *h)
 {
 	jsl_catalog_unobserve(&h->standby.observer);
+	if (h->standby.request_id != 0)
+		jsl_node_cancel_request(h->node, h->standby.request_id);
 	jsl_instance_free(h->standby.jvm);
 }
