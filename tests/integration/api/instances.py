@@ -41,7 +41,8 @@ class Instances(unittest.TestCase):
 
     def test_1_the_list(self) -> None:
         instance, = instances()
-        expected = {"worker": 1, "version": 1, "state": "idle", "outdated": False, "calls": 1}
+        expected = {"worker": 1, "version": 1, "state": "idle", "outdated": False, "calls": 1,
+                    "class_archive": False}
         self.assertEqual(instance, instance | expected)
         self.assertGreater(instance["memory_mb"], 0)
         self.assertRegex(client("instances", "f@1"), rf"\n{instance['id']} +1 +1 +idle +no ")

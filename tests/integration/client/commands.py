@@ -724,6 +724,11 @@ class Instances(unittest.TestCase):
             ["WAKE_MS", "-", "98"]])
         self.assertIn(b"STREAMS\n", client("instances f", answer({"instances": [{}]})).out)
 
+    def test_the_class_archive_is_the_last_column(self) -> None:
+        rows = [{"class_archive": True, "heap_used_bytes": 1 << 20}, {"class_archive": False}]
+        run = client("instances f", answer({"instances": rows}))
+        self.assertEqual(run.column(12), ["CLASS_ARCHIVE", "yes", "no"])
+
     def test_a_capture_is_sent_once_and_saved_only_if_complete(self) -> None:
         folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         for failure in answer(b"whole")[:-1], problem(503, "unavailable", "why"):

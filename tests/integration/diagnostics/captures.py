@@ -31,7 +31,7 @@ class Captures(unittest.TestCase):
                  lambda used: int(used) > LEAKS * 1000)
         self.assertEqual(128 << 20, self.f.instance()["heap_max_bytes"])
         self.assertRegex(subprocess.check_output(self.f.client("instances"), text=True),
-                         r"HEAP +HEAP_MAX\n.* \d+MB +128MB\n")
+                         r"HEAP +HEAP_MAX .*\n.* \d+MB +128MB ")
 
     def test_the_client_saves_a_private_heap_dump(self) -> None:
         file = cluster.dir / "f.hprof"

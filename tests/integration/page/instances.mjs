@@ -21,8 +21,22 @@ await test("the instances are listed, each with a thread dump", async () => {
 	await press(page, "Restart…");
 	await accept(page);
 	await sees(page, "body", "Restarted stuck.");
+	const archived = { id: "1-1", worker: 1, version: 1, state: "idle", age_ms: 1, memory_mb: 1, running: 0,
+		streams: 0, calls: 0, class_archive: true };
+	await page.route("**/instances", route => route.fulfill({ json: { instances: [archived], unreachable: 0 } }));
+	await sees(page, "#fn-instances", "with class archive");
 	await page.route("**/instances", route => route.fulfill({ json: { instances: [], unreachable: 2 } }));
 	await sees(page, "#fn-tab-instances", /No response from 2 workers.*No instance is running/s);
+});
+
+await test("the class archive of an application is on until it is turned off", async () => {
+	await api("PUT", "functions/archived", { source: handler("one"), jvm_options: ["-Da=b"] });
+	const page = await open(`${OPEN_URL}/#functions/archived/settings`);
+	await press(page, "Change the resources…");
+	assert.equal(await control(page, "Class archive").inputValue(), "true");
+	await control(page, "Class archive").selectOption("false");
+	await accept(page);
+	assert.equal((await api("GET", "functions/archived")).request.class_archive, false);
 });
 
 await test("hibernation is switched on, and shows the sleep and the wake", async () => {

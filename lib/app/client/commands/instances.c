@@ -46,6 +46,11 @@ static const struct client_column heap_columns[] = {
 	{0},
 };
 
+static const struct client_column archive_columns[] = {
+	{"CLASS_ARCHIVE", "class_archive", CLIENT_CELL_PLAIN, 0},
+	{0},
+};
+
 /* The response with the array @field (given), or NULL after an error message. */
 static json_t *fetch(const struct client *c, const char *path, const char *name,
 		     const char *field)
@@ -74,12 +79,26 @@ static bool has_any(const json_t *instances, const char *field)
 	return false;
 }
 
+/* Adds @columns to @table if an instance has the field of the first one. */
+static void add_columns(struct client_table *table, const struct client_column *columns,
+			const json_t *instances)
+{
+	struct client_column *end = table->columns;
+
+	if (!has_any(instances, columns->field))
+		return;
+	while (end->title != NULL)
+		end++;
+	while (columns->title != NULL)
+		*end++ = *columns++;
+	end->title = NULL;
+}
+
 int client_instances(const struct client *c, const struct client_line *line)
 {
 	jsl_autofree char *path =
 		client_path("/functions/", line->words[1], "/instances");
 	struct client_table table = instance_table;
-	struct client_column *end = &table.columns[HIBERNATION_COLUMN];
 	json_auto_t *response = NULL;
 	const json_t *instances;
 
@@ -89,12 +108,10 @@ int client_instances(const struct client *c, const struct client_line *line)
 	if (response == NULL)
 		return CLIENT_EXIT_CLUSTER;
 	instances = json_object_get(response, "instances");
-	if (has_any(instances, "wakes"))
-		while (end->title != NULL)
-			end++;
-	end->title = NULL;
-	if (has_any(instances, "heap_used_bytes"))
-		memcpy(end, heap_columns, sizeof(heap_columns));
+	if (!has_any(instances, "wakes"))
+		table.columns[HIBERNATION_COLUMN].title = NULL;
+	add_columns(&table, heap_columns, instances);
+	add_columns(&table, archive_columns, instances);
 	return client_table_print(c, &table, instances);
 }
 

@@ -138,6 +138,7 @@ static json_t *instance_json(uint64_t worker, const Functions__Instance *i)
 	jsl_json_set(&o, "running", jsl_json_integer(i->running));
 	jsl_json_set(&o, "calls", jsl_json_integer(i->calls));
 	jsl_json_set(&o, "streams", jsl_json_integer(i->streams));
+	jsl_json_set(&o, "class_archive", json_boolean(i->class_archive));
 	if (i->has_heap_used_bytes) {
 		jsl_json_set(&o, "heap_used_bytes", jsl_json_integer(i->heap_used_bytes));
 		jsl_json_set(&o, "heap_max_bytes", jsl_json_integer(i->heap_max_bytes));

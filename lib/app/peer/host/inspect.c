@@ -93,6 +93,7 @@ static Functions__Instance describe(const struct host_instance *i, uint64_t now_
 	m.running = info.running;
 	m.calls = info.calls;
 	JSL_STORE_SET(&m, streams, info.streams);
+	JSL_STORE_SET(&m, class_archive, jsl_instance_has_class_archive(i->jvm));
 	describe_heap(i->jvm, &m);
 	if (i->version->settings.hibernate)
 		describe_sleep(&info, now_us, &m);

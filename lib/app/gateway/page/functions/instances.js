@@ -93,7 +93,7 @@ function instanceRow(instance) {
 			heap && el("small", "narrow", `heap: ${heap.text}`),
 		],
 		wide(`${worker}`),
-		`${version ?? "new"}`,
+		[`${version ?? "new"}`, instance.class_archive ? small(" with class archive") : ""],
 		[
 			el("span", TONES[state] ?? "", state),
 			outdated ? small(" outdated") : "",

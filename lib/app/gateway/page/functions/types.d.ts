@@ -155,6 +155,7 @@ interface FunctionInstance extends Record<"age_ms" | "memory_mb" | "running" | "
 	last_wake_ms?: number;
 	asleep_ms?: number;
 	image_bytes?: number;
+	class_archive: boolean;
 	heap_used_bytes?: number;
 	heap_max_bytes?: number;
 }
