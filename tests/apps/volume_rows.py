@@ -223,13 +223,13 @@ def flyway(run: Run) -> None:
 
     shop = run.function("shop")
     run.shell(FLYWAY)
-    shop.ok("PUT", "/customers/ann")
+    version = shop.ok("PUT", "/customers/ann").headers["JSL-Version"]
     output = release("ALTER TABLE customer ADD COLUMN mail VARCHAR(100) NOT NULL")
     print(*output.splitlines()[-5:], sep="\n")
     expect("V2__logins.sql" in output and output.endswith("status 1\n"), output)
     shop.ok("PUT", "/customers/bob")
     response = shop.ok("GET", "/customers")
-    same("the old version and data", ("1", [{"NAME": "ann"}, {"NAME": "bob"}]),
+    same("the old version and data", (version, [{"NAME": "ann"}, {"NAME": "bob"}]),
          (response.headers["JSL-Version"], response.json))
 
     h2 = maven.package(PRODUCTS) / "target/h2.jar"
@@ -240,7 +240,7 @@ def flyway(run: Run) -> None:
 
     # The history has no failed migration either, so the correction needs no "flyway repair".
     output = release("ALTER TABLE customer ADD COLUMN mail VARCHAR(100)")
-    expect("shop@2" in output, output)
+    expect(f"shop@{int(version) + 1}" in output, output)
     same("the migrated data", [{"LOGIN": login, "MAIL": None} for login in ("ANN", "BOB")],
          shop.ok("GET", "/customers").json)
 
