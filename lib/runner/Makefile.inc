@@ -47,6 +47,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/instance/stream_frames.c \
 	%D%/instance/streamed.c %D%/instance/streamed.h \
 	%D%/instance/streams.c %D%/instance/streams.h \
+	%D%/instance/tell.c \
 	%D%/instance/volume.c \
 	%D%/job/application.c %D%/job/application.h \
 	%D%/job/archiver.c %D%/job/archiver.h \

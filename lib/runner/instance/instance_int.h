@@ -3,7 +3,7 @@
 #define JSL_RUNNER_INSTANCE_INSTANCE_INT_H
 
 /*
- * One instance. instance.c connects it to its JVM and to the application, and life.c
+ * One instance. instance.c connects it to its JVM, tell.c to the application, and life.c
  * moves it through its states, of which start.c has the first. volume.c has its volume
  * and its pauses, background.c the instances that take no calls, inspect.c the
  * functions that look into it, and class_list.c its part in a class archive.
@@ -181,6 +181,12 @@ void jsl_runner__command_close_input(struct jsl_instance *i);
 
 /** Give the JVM of a command more input, if it has taken the earlier bytes. */
 void jsl_runner__command_feed(struct jsl_instance *i);
+
+/** Make the callbacks that are due. Returns false if one freed @i or its runner. */
+bool jsl_runner__tell_all(struct jsl_instance *i);
+
+/** Returns the oldest dump that has ended (given), or NULL. */
+struct jsl_runner__dump *jsl_runner__pop_dump(struct jsl_instance *i);
 
 /** Implements jsl_runner__job_type.on_wait. */
 void jsl_runner__instance_on_wait(struct jsl_runner_job *job);
