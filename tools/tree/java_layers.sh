@@ -31,7 +31,7 @@ http     | protocol call
 lambda   | aws.logging aws json protocol files handler call http
 server   | jvm protocol program handler call http
 function | aws jvm protocol inspect error files handler call http lambda server
-agent    | jvm protocol error files program handler compiler junit server function
+agent    | jvm protocol inspect error files program handler compiler junit server function
 TABLE
 
 # Exceptions: a package, a class of a higher layer that it uses, and the reason.

@@ -101,7 +101,8 @@ final class ApplicationArchiver {
 		dump.addAll(List.of("-cp", String.join(File.pathSeparator, entries)));
 		work.dump(dump);
 		check.addAll(options);
-		check.addAll(List.of("-XX:SharedArchiveFile=" + work.archive, "-cp", classPath, "-version"));
+		check.add("-XX:SharedArchiveFile=" + work.archive);
+		check.addAll(List.of("-cp", classPath, "-version"));
 		work.java(check);
 	}
 }

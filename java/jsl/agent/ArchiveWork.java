@@ -19,7 +19,7 @@ final class ArchiveWork {
 	/* Only G1 of JDK 17 archives objects. */
 	private static final List<String> OPTIONS = Arrays.asList("-XX:-UsePerfData",
 		"-XX:-UseContainerSupport", "-XX:+UseG1GC", "-Xmx256m", "-Xlog:disable",
-		"-Xlog:all=error:stderr", "-Djava.io.tmpdir=/tmp");
+		"-Xlog:all=error:stderr", "-XX:+IgnoreUnrecognizedVMOptions", "-Djava.io.tmpdir=/tmp");
 
 	final Path dir = Files.createTempDirectory("jsl");
 	final Path list = dir.resolve("classes");

@@ -16,7 +16,7 @@ import jsl.agent.error.Traces;
 import jsl.agent.files.JobFiles;
 import jsl.agent.function.HandlerRehearsal;
 import jsl.agent.function.LambdaRehearsal;
-import jsl.agent.jvm.ClassList;
+import jsl.agent.inspect.ClassList;
 import jsl.agent.program.MainMethods;
 
 /**

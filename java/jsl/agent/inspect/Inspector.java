@@ -5,7 +5,6 @@ import java.io.File;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import jsl.agent.jvm.ClassList;
 import jsl.agent.jvm.ClassPath;
 import jsl.agent.jvm.Threads;
 import jsl.agent.protocol.Frame;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-package jsl.agent.jvm;
+package jsl.agent.inspect;
 
 import java.io.File;
 import java.io.IOException;
