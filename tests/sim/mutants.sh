@@ -35,6 +35,7 @@ explanations() {
 R8|R4 is tested at each action, and a lease ends for the voters that granted it
 R7 G4 G5 Q9 Q11 S8 W11|they decide about speed or placement, and no invariant depends on them
 W33|it needs a real JVM; tests/io/test_runner_capture.c provokes its failures
+W35|it needs a real JVM; tests/integration/background provokes its failures
 W23|tests/unit/test_sleep_sequence.c explores all of its states
 W24|it needs a real kernel; tests/io/test_runner_twin.c provokes its checks
 G3 G6 G8 Q10 S21 W18|they define events, metadata and reports, and guard nothing

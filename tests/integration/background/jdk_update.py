@@ -3,23 +3,19 @@
 # test-tags: ci
 """W34: a private copy of the JDK is updated under running and sleeping instances."""
 
-import os
 import shutil
 import tempfile
 import unittest
 from pathlib import Path
 
 from fixture import Cluster, wait_for
+from fixture.jdks import copy_jdk
 from script_function import Script
 
 private = tempfile.TemporaryDirectory(dir="/var/tmp")  # a sandbox has its own /tmp
 home = Path(private.name)
-home.chmod(0o755)
 original = Path(shutil.which("java") or "java").resolve().parents[1]
-for part in "bin", "conf", "lib":
-    shutil.copytree(original / part, home / part, ignore=lambda folder, names: [
-        name for name in names if not os.access(Path(folder, name), os.R_OK)])
-shutil.copy(original / "release", home)
+copy_jdk(original, home)
 
 cluster = Cluster(settings=f"""volumes {{ snapshots = no }}
     runner {{ slots = 1 archive = false jdk "own" {{ home = "{home}" }} }}""").start()
