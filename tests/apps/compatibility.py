@@ -15,6 +15,7 @@ import traceback
 from contextlib import ExitStack
 from pathlib import Path
 
+import archive_comparison
 import clone_rows
 import init_rows
 import lambda_rows
@@ -53,6 +54,8 @@ def parse_arguments() -> argparse.Namespace:
                         help="only the rows that CI runs, and without hibernation")
     parser.add_argument("--sleep", type=int, default=0, metavar="SECONDS",
                         help="how long spring-mvc hibernates after its login")
+    parser.add_argument("--archives", action="store_true",
+                        help="repeat the rows with their class archives, and compare the starts")
     parser.add_argument("--jdk", choices=["default", "newest"], help="by default both")
     arguments = parser.parse_args()
     for name in arguments.rows:
@@ -108,18 +111,34 @@ def main() -> None:
         npm.install(project)
     isolate_network()
 
+    def run_rows(cluster: Cluster, jdk: Path, earlier: dict[str, Run]) -> dict[str, Run]:
+        runs = {}
+        for row in rows:
+            title = f"{row.name} on JDK {java_version(jdk)}{' with archives' if earlier else ''}"
+            began = time.monotonic()
+            runs[row.name] = Run(row, built[row.name], jdk, cluster, sleep_s)
+            passed = passes(runs[row.name])
+            seconds = time.monotonic() - began
+            print(f"{'PASS' if passed else 'FAIL'}: {title} ({seconds:.0f} s)", flush=True)
+            if not passed:
+                failed.append(title)
+            if earlier:
+                archive_comparison.compare(earlier[row.name], runs[row.name])
+            if arguments.archives:
+                archive_comparison.await_archives(cluster)
+        cluster.stop()
+        archive_comparison.expect_no_failure(cluster)
+        return runs
+
     failed = [f"{row.guide} lacks the commands of {row.name}" for row in undocumented_rows()]
     with ExitStack() as clusters:  # keeps their logs after a failure
         for jdk in jdks:
-            cluster = clusters.enter_context(start_cluster(rows, jdk))
-            for row in rows:
-                title, began = f"{row.name} on JDK {java_version(jdk)}", time.monotonic()
-                passed = passes(Run(row, built[row.name], jdk, cluster, sleep_s))
-                seconds = time.monotonic() - began
-                print(f"{'PASS' if passed else 'FAIL'}: {title} ({seconds:.0f} s)", flush=True)
-                if not passed:
-                    failed.append(title)
-            cluster.stop()
+            first = clusters.enter_context(start_cluster(rows, jdk))
+            runs = run_rows(first, jdk, {})
+            if arguments.archives:
+                second = clusters.enter_context(start_cluster(rows, jdk))
+                archive_comparison.pass_on(first, second)
+                run_rows(second, jdk, runs)
         expect(not failed, ", ".join(failed))
 
 

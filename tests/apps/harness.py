@@ -2,6 +2,7 @@
 """What a row of the compatibility suite declares, and what it gets to run with."""
 
 import os
+import re
 import shutil
 import subprocess
 from contextlib import ExitStack
@@ -30,6 +31,12 @@ class Row:
     guide: str = "doc/guides/frameworks.md"
 
 
+@dataclass(frozen=True)
+class Start:
+    ms: int  # of the function's first instance
+    has_archive: bool | None  # its last instance; None: that has ended
+
+
 class Run(ExitStack):
     """One row on one JDK. Leaving its `with` block stops its processes and deletes its functions.
 
@@ -46,6 +53,7 @@ class Run(ExitStack):
         self.project = self.directory / "project"  # a private copy, including target/
         shutil.copytree(built, self.project)
         self.processes: list[Process] = []
+        self.starts: dict[str, Start] = {}  # of the functions that have been deleted
         # Programs do not inherit the user's proxies, cloud credentials or JVM options.
         self.environment = {
             "PATH": f"{jdk}/bin:{BIN}:{os.defpath}", "JAVA_HOME": str(jdk), "LC_ALL": "C.UTF-8",
@@ -97,9 +105,17 @@ class Run(ExitStack):
     def _volumes(self) -> list[str]:
         return [item["name"] for item in self.api.expect(200, "GET", "/volumes")["volumes"]]
 
+    def _note_start(self, name: str) -> None:
+        log = self.api.ok("GET", f"/functions/{name}/logs?limit=1000").text
+        found = self.api.ok("GET", f"/functions/{name}/instances").json["instances"]
+        if match := re.search(r"the instance has started in (\d+) ms", log):
+            self.starts.setdefault(
+                name, Start(int(match[1]), found[-1]["class_archive"] if found else None))
+
     def delete_functions(self) -> None:
         """Also deletes their volumes."""
         for name in self._functions():
+            self._note_start(name)
             self.api.ok("DELETE", f"/functions/{name}")
         for name in self._volumes():
             self.api.ok("DELETE", f"/volumes/{name}")
