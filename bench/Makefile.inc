@@ -17,6 +17,7 @@ bench_peers = \
 	%D%/append_etcd.go \
 	%D%/append_zookeeper.c \
 	%D%/cached.py \
+	%D%/cold_starts.py \
 	%D%/disks.py \
 	%D%/dispatch.h \
 	%D%/dispatch.py \

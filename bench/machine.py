@@ -36,6 +36,7 @@ import hosts
 import lab
 import volumes
 import wrk
+from cold_starts import await_archive
 from fixture import Client, expect, release_programs, wait_for
 from functions import parse_arguments, run_isolated, timed_ms, verdict
 from functions_systems import HANDLER, Cluster, Machines
@@ -72,7 +73,7 @@ def restart(_args: argparse.Namespace) -> None:
     cluster = Cluster(1, "functions { memory-mb = 8192 }")
     names = [f"notes{number}" for number in range(APPLICATIONS)]
     function = {"archive": upload(cluster, spring_jar()), "args": [SPRING_IN_MEMORY],
-                "server": True, "health_path": SPRING_PATH,
+                "server": True, "health_path": SPRING_PATH, "extract": True,
                 "limits": {"memory_mb": SPRING_HEAP_MB}}
 
     def start() -> None:
@@ -85,7 +86,7 @@ def restart(_args: argparse.Namespace) -> None:
 
     with ThreadPoolExecutor(CORES) as threads:
         list(threads.map(lambda name: cluster.ok("PUT", f"/functions/{name}", function), names))
-    time.sleep(1)  # for the peer to remember the last one
+    await_archive(cluster)  # which all copies share
     for node in cluster.nodes:
         node.kill()
     # The speed of a shared machine drifts within minutes, so the reference surrounds the restart.
@@ -96,7 +97,7 @@ def restart(_args: argparse.Namespace) -> None:
     lab.row("", "java -jar", "jsl")
     lab.row(f"seconds for {APPLICATIONS} starts", f"{plain_ms / 1000:.0f}", f"{jsl_ms / 1000:.0f}")
     lab.row("of these, before the restart", f"{before_ms / 1000:.0f}")
-    verdict("restart / java -jar", jsl_ms / plain_ms, 1.3, 1.05, most=True)
+    verdict("restart / java -jar", jsl_ms / plain_ms, 0.75, 0.35, most=True)
 
 
 def goodput(cluster: Cluster, path: str, rate: float) -> float:

@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Hibernation of examples/spring-boot, through the gateway.
+"""Starts and hibernation of examples/spring-boot, through the gateway.
 
     wake.py [-n ROUNDS] [-i SECONDS] [PART...]      (7 rounds of 2 s; all parts)
 
 Run by make bench-wake; needs wrk, Maven, and root to inspect the sandboxes. A figure is the median
 of the rounds. The parts:
 
-    first  the time to the first response: of `java -jar`, of the newest JDK with an AOT cache, and
-           of a sleeping instance whose image is not in the page cache. Also its memory meanwhile
+    cold   the time to the first response after a start, on the default JDK and the newest one: of
+           `java -jar`, of the JDK's own recipe, and of an instance without and with its class
+           archive. Also the memory of ten instances
+    first  the same for `java -jar`, and for a sleeping instance whose image is not in the page
+           cache. Also its memory meanwhile
     rate   wrk with 64 connections, just before a sleep and just after the wake
     many   100 applications on one worker with 2 GB for instances, called at random. Two more
            voters run no functions. This part takes half an hour
@@ -19,25 +22,22 @@ import glob
 import os
 import random
 import shutil
-import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 
 import lab
 import wrk
+from cold_starts import HEAP, cold, obtain_archive, startup_ms
 from fixture import Response, expect, read_proc, wait_for, with_descendants
-from fixture.jdks import choose_jdks, java_version
 from fixture.sleep import instances, wait_for_state
 from functions import parse_arguments, run_isolated, timed_ms, verdict
-from functions_systems import Cluster, Server, memory_mb
+from functions_systems import Cluster, memory_mb
 from services import SPRING_HEAP_MB, SPRING_IN_MEMORY, SPRING_PATH, spring_jar, upload
 
 MB = 1 << 20
-PLAIN, WAKE = "java -jar", "jsl, from an image"
-HEAP = f"-Xmx{SPRING_HEAP_MB}m"
-AOT_SINCE_JDK = 25  # for -XX:AOTCacheOutput
+PLAIN, PLAIN_WAKE, WAKE = "java -jar", "a wake without an archive", "a wake"
+FUNCTIONS = {PLAIN_WAKE: "plain", WAKE: "notes"}
 WARM_UP_S = 180  # while the JIT compiler is still at work, any later rate would be higher
 SLEEPS_PER_ROUND = 5  # single rates vary far more than the effect of a sleep
 APPLICATIONS, MEMORY_MB, CALLS, CALLS_PER_S = 100, 2048, 300, 1
@@ -91,58 +91,33 @@ def tmpfs_mb(pid: int) -> float:
     return sum(used.values()) / MB
 
 
-def train_aot_cache(java: Path, directory: Path) -> list[str]:
-    """Follows Spring Boot's manual, and returns the command that uses the cache."""
-    jar, cache = f"{directory}/{spring_jar().name}", f"{directory}/app.aot"
-    for arguments in (
-            ["-Djarmode=tools", "-jar", str(spring_jar()), "extract",
-             "--destination", str(directory)],
-            [HEAP, f"-XX:AOTCacheOutput={cache}", "-Dspring.context.exit=onRefresh", "-jar", jar,
-             SPRING_IN_MEMORY]):
-        subprocess.run([str(java), *arguments], check=True, capture_output=True)
-    return [str(java), HEAP, "-XX:AOTMode=on", f"-XX:AOTCache={cache}", "-jar", jar]
-
-
-def startup_ms(command: list[str]) -> float:
-    server = Server(29601)
-
-    def start() -> None:
-        server.lab.start("java", [*command, SPRING_IN_MEMORY, f"--server.port={server.port}"],
-                         server.dir)
-        wait_for("Spring Boot", lambda: server.try_send("GET", SPRING_PATH).status == 200,
-                 interval_s=0.01)
-
-    ms = timed_ms(start)
-    server.close()
-    return ms
-
-
 def first(args: argparse.Namespace) -> None:
     cluster = Cluster(1)
-    commands = {PLAIN: ["java", HEAP, "-jar", str(spring_jar())]}
-    newest, = choose_jdks("newest")
-    if java_version(newest) >= AOT_SINCE_JDK:
-        commands[f"JDK {java_version(newest)}, AOT cache"] = train_aot_cache(
-            newest / "bin/java", cluster.dir / "aot")
-    else:
-        lab.say(f"the AOT cache needs JDK {AOT_SINCE_JDK}")
-    path = deploy(cluster, "notes", idle_ms=1000)
-    times: dict[str, list[float]] = {name: [] for name in [*commands, WAKE]}
-    memory, images = [], []
+    paths = {}
+    for name, fields in (PLAIN_WAKE, {"class_archive": False}), (WAKE, {"extract": True}):
+        paths[name] = deploy(cluster, FUNCTIONS[name], idle_ms=1000, **fields)
+    obtain_archive(cluster, FUNCTIONS[WAKE])
+    times: dict[str, list[float]] = {name: [] for name in [PLAIN, *paths]}
+    memory = []
     for _ in range(args.n):
-        wait_for_state(cluster.fixture, "notes", "sleeping")
-        for name, command in commands.items():
-            times[name].append(startup_ms(command))
-        memory.append(sleeper_mb(cluster))
-        images.append(instances(cluster.fixture, "notes")[0]["image_bytes"] / MB)
-        uncache_images(cluster)
-        times[WAKE].append(timed_ms(lambda: wake(cluster, path)))
+        times[PLAIN].append(startup_ms(["java", HEAP, "-jar", str(spring_jar())]))
+        for name, path in paths.items():
+            for function in FUNCTIONS.values():
+                wait_for_state(cluster.fixture, function, "sleeping")
+            memory.append(sleeper_mb(cluster))
+            uncache_images(cluster)
+            times[name].append(timed_ms(lambda: wake(cluster, path)))
+    images = []
+    for function in FUNCTIONS.values():
+        wait_for_state(cluster.fixture, function, "sleeping")
+        images.append(instances(cluster.fixture, function)[0]["image_bytes"] / MB)
     cluster.close()
     ms = {name: lab.percentile(values, 50) for name, values in times.items()}
     lab.row("first response", "ms", "fastest", "slowest")
     for name, values in times.items():
         lab.row(name, *(f"{value:.0f}" for value in (ms[name], min(values), max(values))))
-    lab.row("image in MB", f"{lab.percentile(images, 50):.0f}")
+    lab.row("image in MB, without and with", *(f"{mb:.0f}" for mb in images))
+    verdict("wake with an archive / without", ms[WAKE] / ms[PLAIN_WAKE], 1, None, most=True)
     verdict("java -jar / wake", ms[PLAIN] / ms[WAKE], 40, 100)
     verdict("MB of a sleeping instance", lab.percentile(memory, 50), 10, 4, most=True)
 
@@ -221,7 +196,7 @@ def many(args: argparse.Namespace) -> None:
     cluster.close()
 
 
-PARTS = {"first": first, "rate": rate, "many": many}
+PARTS = {"cold": cold, "first": first, "rate": rate, "many": many}
 
 
 def main() -> int:
