@@ -198,10 +198,35 @@ static void remember(struct jsl_runner__app_archive *a)
 	a->remembered_us = jsl_now_us() + REMEMBERED_H * HOUR_US;
 }
 
+static void discard(struct jsl_runner__app_archive *a, const char *why)
+{
+	struct jsl_runner__app_name list = jsl_runner__app_archive_list_name(a);
+	struct jsl_runner__app_name archive = jsl_runner__app_archive_name(a);
+
+	jsl_log_write(&a->set->host->log, JSL_LOG_WARN, "runner",
+		      "no class archive of %s: %s", a->function, why);
+	jsl_runner__app_remove(&a->set->files, &list);
+	jsl_runner__app_remove(&a->set->files, &archive);
+	if (a->failures > 0)
+		a->not_before_us = jsl_now_us() +
+				   (HOUR_US << jsl_min(a->failures - 1, DOUBLINGS_MAX));
+	a->failures++;
+	a->strikes = 0;
+	a->is_suspect = false;
+	remember(a);
+}
+
+/* Several JVMs may have tried the same file. */
+void jsl_runner__app_archive_rejected(struct jsl_runner__app_archive *a)
+{
+	if (touch(a, jsl_runner__app_archive_name(a)))
+		discard(a, "Java could not map it");
+}
+
 void jsl_runner__app_archive_fail(struct jsl_runner__app_archive *a, const char *why)
 {
 	a->failures = jsl_max(a->failures, 1);
-	jsl_runner__app_archive_discard(a, why);
+	discard(a, why);
 }
 
 /* Most starts fail for other reasons, such as a database that is down. */
@@ -223,24 +248,6 @@ void jsl_runner__app_archive_started(struct jsl_runner__app_archive *a,
 }
 
 /* ---- files ---- */
-
-void jsl_runner__app_archive_discard(struct jsl_runner__app_archive *a, const char *why)
-{
-	struct jsl_runner__app_name list = jsl_runner__app_archive_list_name(a);
-	struct jsl_runner__app_name archive = jsl_runner__app_archive_name(a);
-
-	jsl_log_write(&a->set->host->log, JSL_LOG_WARN, "runner",
-		      "no class archive of %s: %s", a->function, why);
-	jsl_runner__app_remove(&a->set->files, &list);
-	jsl_runner__app_remove(&a->set->files, &archive);
-	if (a->failures > 0)
-		a->not_before_us = jsl_now_us() +
-				   (HOUR_US << jsl_min(a->failures - 1, DOUBLINGS_MAX));
-	a->failures++;
-	a->strikes = 0;
-	a->is_suspect = false;
-	remember(a);
-}
 
 /** The files of running instances stay, even if the new file of @a has to go instead. */
 static void prune(const struct jsl_runner__app_archive *a)

@@ -96,10 +96,10 @@ void jsl_runner__app_archive_add(struct jsl_runner__app_archive *a,
 				 struct jsl_runner__app_writer *w,
 				 const struct jsl_runner__app_name *name);
 
-/** Remove the files, and log @why. From the second time on, a pause follows. */
-void jsl_runner__app_archive_discard(struct jsl_runner__app_archive *a, const char *why);
+/** A JVM could not map the archive. From the second time on, a pause follows. */
+void jsl_runner__app_archive_rejected(struct jsl_runner__app_archive *a);
 
-/** The same, with a pause in any case. */
+/** Remove the files, log @why, and begin a pause. */
 void jsl_runner__app_archive_fail(struct jsl_runner__app_archive *a, const char *why);
 
 #endif

@@ -17,7 +17,11 @@
 #include "runner/job/spec.h"
 #include "runner/jvm/vm_serve.h"
 
-enum { HEAP_MB_MAX = 30 << 10 }; /* a larger heap may lack compressed pointers */
+enum {
+	HEAP_MB_MAX = 30 << 10, /* a larger heap may lack compressed pointers */
+	ORPHANS_MAX =
+		8 /* waiting archivers of an owner that alone keep a bundle on disk */
+};
 
 /* The memory is for the JVM that writes the archive. A busy worker leaves it little CPU.
  */
@@ -177,6 +181,25 @@ static bool shapes_archive(const char *option)
 	       fnmatch("-XX:?UseCompactObjectHeaders", option, 0) == 0;
 }
 
+/** Make room for one more. The list stays, so a later start queues its archiver again. */
+static void drop_orphans(const struct jsl_runner_job *user)
+{
+	struct jsl_runner_job *oldest = NULL;
+	uint32_t n = 0;
+
+	jsl_list_foreach (it, &user->jobs->archivers) {
+		struct jsl_runner_job *job = jsl_runner__job_of(it);
+
+		if (job->owner == user->owner && job->state == JSL_JOB_WAITING &&
+		    job->app_archive->n_users == 1 && n++ == 0)
+			oldest = job;
+	}
+	if (n < ORPHANS_MAX)
+		return;
+	oldest->app_archive->has_archiver = false;
+	jsl_runner__job_free(oldest);
+}
+
 /** Without memory, the next start tries again. */
 static void queue(const struct jsl_runner_job *user)
 {
@@ -187,6 +210,7 @@ static void queue(const struct jsl_runner_job *user)
 				.share = user->share};
 	struct jsl_runner_job *job;
 
+	drop_orphans(user);
 	for (char *const *option = user->launch->options; *option != NULL; option++)
 		if (shapes_archive(*option))
 			options[spec.n_jvm_options++] = *option;
@@ -270,7 +294,6 @@ void jsl_runner__archiver_rejected(const struct jsl_runner__jobs *jobs,
 		const struct jsl_runner_job *job = jsl_runner__job_of(it);
 
 		if (job->launch != NULL && job->launch->id == vm->profile.launch_id)
-			jsl_runner__app_archive_discard(job->app_archive,
-							"Java could not map it");
+			jsl_runner__app_archive_rejected(job->app_archive);
 	}
 }

@@ -95,6 +95,19 @@ class Faults(unittest.TestCase):
         self.assertIn("starts only without it", picky.failures()[0])
         self.assertEqual((picky.restart(), files(cluster, "")), (False, []))
 
+    def test_stopped_versions_wait_in_a_bounded_queue(self) -> None:
+        cluster = self.start()
+        shop = Archived(cluster, cluster.gateway.client, "shop")
+        with shop.spawn("restart"):
+            dumper, = wait_for("the build", lambda: dumpers(cluster), interval_s=0.01)
+            os.kill(dumper, signal.SIGSTOP)
+        for number in range(12):
+            shop.client("update", f"--jvm-option=-Dnumber={number}")
+        os.kill(dumper, signal.SIGCONT)
+        wait_for("the newest version's archive", shop.restart, interval_s=5)
+        self.assertEqual(len(files(cluster, ".classes")), 13)
+        self.assertLessEqual(shop.builds(), 10)
+
     def test_an_agent_sees_every_class(self) -> None:
         cluster = self.start()
         agent = build(cluster.dir) / "agent.jar"
