@@ -18,6 +18,7 @@
 #include "app/daemon/daemon.h"
 #include "app/peer/java.h"
 #include "app/peer/volumes/check.h"
+#include "base/util.h"
 
 static void set_unpacking(const struct jsl_conf *conf, struct java_parts *parts,
 			  const char *data_dir, struct jsl_runner_opts *opts)
@@ -41,6 +42,17 @@ static const char *hibernation_dir(const struct jsl_conf *conf, const char *data
 	if (statfs(data_dir, &fs) < 0 || fs.f_type == TMPFS_MAGIC)
 		return "/var/tmp";
 	return data_dir;
+}
+
+/* On tmpfs the archives would take memory. */
+static uint64_t class_archives_mb(const struct jsl_conf *conf, const char *data_dir)
+{
+	enum { ON_TMPFS_MB = 256 };
+	struct statfs fs;
+
+	if (statfs(data_dir, &fs) == 0 && fs.f_type == TMPFS_MAGIC)
+		return jsl_min(conf->runner.class_archives_mb, ON_TMPFS_MB);
+	return conf->runner.class_archives_mb;
 }
 
 static struct jsl_limits limits_of(const struct jsl_application_limits *l,
@@ -98,7 +110,7 @@ void java_opts(const struct jsl_conf *conf, struct java_parts *parts,
 	snprintf(parts->archive, sizeof(parts->archive), "%s/archive", data_dir);
 	if (conf->runner.archive)
 		ret_opts->cache_dir = parts->archive;
-	ret_opts->class_archives_mb = conf->runner.class_archives_mb;
+	ret_opts->class_archives_mb = class_archives_mb(conf, data_dir);
 	ret_opts->hibernation_dir = hibernation_dir(conf, data_dir);
 	ret_opts->hibernation_reserve_mb = jsl_conf_disk_reserve(conf) >> 20;
 	set_unpacking(conf, parts, data_dir, ret_opts);
