@@ -29,7 +29,7 @@ from concurrent.futures import ThreadPoolExecutor
 import lab
 import wrk
 from cold_starts import HEAP, cold, obtain_archive, startup_ms
-from fixture import Response, expect, read_proc, wait_for, with_descendants
+from fixture import Response, expect, read_proc, with_descendants
 from fixture.sleep import instances, wait_for_state
 from functions import parse_arguments, run_isolated, timed_ms, verdict
 from functions_systems import Cluster, memory_mb

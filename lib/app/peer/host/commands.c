@@ -280,7 +280,7 @@ void host__cancel_command(const struct host *h, uint64_t request_id)
 /* A server or a background service has shown that its own class starts. */
 static bool needs_check(const struct host_command *c, const Store__Endpoint *e)
 {
-	return c->volume != 0 && !c->is_checked &&
+	return e->volume != NULL && !c->is_checked &&
 	       (c->request->main != NULL || c->request->jvm_options != NULL ||
 		!(e->server || e->background));
 }
