@@ -56,9 +56,9 @@ def start(programs: Path) -> Cluster:
 
 def record(cluster: Cluster, groups: list[str]) -> Recording:
     for gateway in cluster.gateways:
-        wait_for(f"{gateway.name} to know all nodes",
+        wait_for(f"{gateway.name} to know all nodes and their roles",
                  lambda: gateway.client.try_send("GET", "/about").text,
-                 re.compile(r'"jdks":\[{.*"slots":1}.*"nodes":\[{.*},{.*},{').search)
+                 re.compile(r'"jdks":\[{.*"slots":1}.*"nodes":(?!.*LOOKING)\[{.*},{.*},{').search)
     addresses = [node.http for node in cluster.gateways + cluster.peers]
     recording = Recording()
     clients = Clients(recording, *addresses)
