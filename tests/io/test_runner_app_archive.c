@@ -137,6 +137,20 @@ START_TEST(the_least_recently_used_file_makes_room)
 }
 END_TEST
 
+START_TEST(a_foreign_file_is_never_removed)
+{
+	char path[64];
+
+	begin();
+	snprintf(path, sizeof(path), "%s/notes.jsa", set.files.dir);
+	ck_assert_int_eq(symlink("/etc/passwd", path), 0);
+	set.files.max_bytes = 0;
+	jsl_runner__app_prune(&set.files);
+	ck_assert_int_eq(unlink(path), 0);
+	end();
+}
+END_TEST
+
 START_TEST(another_runner_reads_only_lists)
 {
 	struct jsl_runner__app_archive *a;
@@ -159,6 +173,6 @@ START_TEST(another_runner_reads_only_lists)
 }
 END_TEST
 
-SUITE_MAIN("class archives of applications", a_full_disk_means_a_pause_that_doubles,
-	   only_files_in_use_outlast_thirty_days, the_least_recently_used_file_makes_room,
-	   another_runner_reads_only_lists)
+SUITE_MAIN("class archives of applications", a_foreign_file_is_never_removed,
+	   a_full_disk_means_a_pause_that_doubles, only_files_in_use_outlast_thirty_days,
+	   the_least_recently_used_file_makes_room, another_runner_reads_only_lists)

@@ -154,13 +154,22 @@ struct listing {
 	struct entry of[FILES_MAX];
 };
 
+/** Files with other names are left alone. */
+static bool is_own(const char *name)
+{
+	size_t len = strspn(name, "0123456789abcdef");
+
+	return len == sizeof(struct jsl_runner__archive_key) - 1 &&
+	       (strcmp(name + len, ".jsa") == 0 || strcmp(name + len, ".classes") == 0);
+}
+
 static int add_entry(void *arg, const char *name)
 {
 	struct listing *l = arg;
 	struct entry *e = &l->of[l->n];
 	struct stat st;
 
-	if (strlen(name) >= sizeof(e->name.text) || fstatat(l->dir, name, &st, 0) < 0)
+	if (!is_own(name) || fstatat(l->dir, name, &st, 0) < 0)
 		return 0;
 	*e = (struct entry){.used = st.st_mtim, .bytes = (uint64_t)st.st_size};
 	memcpy(e->name.text, name, strlen(name));

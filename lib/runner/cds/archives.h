@@ -8,6 +8,7 @@
  * because a JVM starts faster the fewer unneeded classes its archive has. Jobs with junit
  * bring a third. An archive is built while the runner is idle, in a box that has never
  * run submitted code. If anything about archives fails, jobs run without them.
+ * An application may have an archive of its own instead; see app_archive.h.
  */
 
 #include <event2/event_struct.h>
