@@ -512,14 +512,22 @@ JSL_API int jsl_runner_class_list(const struct jsl_runner *r, const char *name,
 
 /**
  * Builds the archive of the instance's application from the list of another runner,
- * unless the list is no longer lacking. The build continues if the instance is freed, and
- * a failure is only logged.
+ * unless the list is no longer lacking. The build precedes those that are waiting, and
+ * continues if the instance is freed. A failure is only logged.
  *
  * @param i    the instance
  * @param list from jsl_runner_class_list() (borrowed)
  */
 JSL_API void jsl_instance_add_class_list(struct jsl_instance *i,
 					 const struct jsl_blob *list);
+
+/**
+ * Tells whether the runner is building the archive of the instance's application.
+ *
+ * @param i the instance, which need not have a JVM
+ * @return true while the build is waiting or running
+ */
+JSL_API bool jsl_instance_class_archive_is_pending(const struct jsl_instance *i);
 
 /**
  * Gives a call to a ready instance. The calls of one pass of the loop reach the JVM in

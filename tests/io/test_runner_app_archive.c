@@ -104,6 +104,26 @@ START_TEST(a_full_disk_means_a_pause_that_doubles)
 }
 END_TEST
 
+START_TEST(a_bundle_keeps_its_first_time)
+{
+	const struct jsl_bytes code = {"0123456789abcdef", 16},
+			       other = {"fedcba9876543210", 16};
+	struct jsl_runner__app_name name = jsl_runner__app_time_name(code);
+	jsl_autofree char *path = NULL;
+
+	begin();
+	ck_assert_uint_eq(jsl_runner__app_archives_time(&set, code, 1000), 1000);
+	ck_assert_uint_eq(jsl_runner__app_archives_time(&set, other, 2000), 2000);
+	ck_assert_uint_eq(jsl_runner__app_archives_time(&set, code, 3000), 1000);
+	/* A crash has lost the content. */
+	path = jsl_runner__app_path(&set.files, &name);
+	ck_assert(unlink(path) == 0 && close(creat(path, S_IRUSR)) == 0);
+	ck_assert_uint_eq(jsl_runner__app_archives_time(&set, code, 4000), 4000);
+	ck_assert_uint_eq(jsl_runner__app_archives_time(&set, code, 5000), 4000);
+	end();
+}
+END_TEST
+
 START_TEST(only_files_in_use_outlast_thirty_days)
 {
 	struct jsl_runner__app_archive *running;
@@ -174,5 +194,6 @@ START_TEST(another_runner_reads_only_lists)
 END_TEST
 
 SUITE_MAIN("class archives of applications", a_foreign_file_is_never_removed,
-	   a_full_disk_means_a_pause_that_doubles, only_files_in_use_outlast_thirty_days,
-	   the_least_recently_used_file_makes_room, another_runner_reads_only_lists)
+	   a_bundle_keeps_its_first_time, a_full_disk_means_a_pause_that_doubles,
+	   only_files_in_use_outlast_thirty_days, the_least_recently_used_file_makes_room,
+	   another_runner_reads_only_lists)

@@ -20,6 +20,14 @@ import jsl.agent.protocol.Frame;
  */
 final class ApplicationArchiver {
 	private static final int OWN_ENTRIES = 2; /* of the class path: the classes and the agent */
+	private static final int AOT_SINCE_JDK = 25;
+
+	/** What an archive has. Each of these includes the ones before it. */
+	private enum Content {
+		BUILT_IN_LOADERS,
+		CUSTOM_LOADERS,
+		LINKED_CLASSES /* This makes it an AOT cache (JEP 483). */
+	}
 
 	private final ArchiveWork work = new ArchiveWork();
 	private final List<String> options = new ArrayList<>();
@@ -54,13 +62,17 @@ final class ApplicationArchiver {
 
 	/**
 	 * Each attempt asks for less. Java rejects a class of a custom loader whose superclass it has
-	 * skipped, and a directory in the Class-Path of a jar.
+	 * skipped, a directory in the Class-Path of a jar, and linked classes with some options.
 	 */
 	private void build() throws IOException, InterruptedException {
 		List<String> entries = leadingJars();
 
-		if (!attempt(entries, true) && !attempt(entries, false))
-			dump(entries.subList(0, OWN_ENTRIES), false);
+		if (Runtime.version().feature() >= AOT_SINCE_JDK &&
+				attempt(entries, Content.LINKED_CLASSES))
+			return;
+		if (!attempt(entries, Content.CUSTOM_LOADERS) &&
+				!attempt(entries, Content.BUILT_IN_LOADERS))
+			dump(entries.subList(0, OWN_ENTRIES), Content.BUILT_IN_LOADERS);
 	}
 
 	/**
@@ -82,22 +94,28 @@ final class ApplicationArchiver {
 		return entries;
 	}
 
-	private boolean attempt(List<String> entries, boolean hasCustom) throws InterruptedException {
+	private boolean attempt(List<String> entries, Content content) throws InterruptedException {
 		try {
-			dump(entries, hasCustom);
+			dump(entries, content);
 			return true;
 		} catch (IOException e) {
 			return false;
 		}
 	}
 
-	private void dump(List<String> entries, boolean hasCustom)
+	private void dump(List<String> entries, Content content)
 			throws IOException, InterruptedException {
 		List<String> dump = new ArrayList<>(options);
 		List<String> check = new ArrayList<>(List.of("-Xshare:on"));
+		List<String> lines = ClassListFilter.apply(list, content != Content.BUILT_IN_LOADERS);
 
-		Files.write(work.list, ClassListFilter.apply(list, hasCustom), StandardCharsets.ISO_8859_1);
+		Files.write(work.list, lines, StandardCharsets.ISO_8859_1);
 		Files.write(work.list, ArchiveWork.classesOfJdk(), StandardOpenOption.APPEND);
+		if (content == Content.LINKED_CLASSES) {
+			Files.write(work.list, ClassListFilter.references(lines), StandardCharsets.ISO_8859_1,
+				StandardOpenOption.APPEND);
+			dump.add("-XX:+AOTClassLinking");
+		}
 		dump.addAll(List.of("-cp", String.join(File.pathSeparator, entries)));
 		work.dump(dump);
 		check.addAll(options);

@@ -134,7 +134,10 @@ jsl_runner__app_archive_get(struct jsl_runner__app_archives *set,
 		if (a == NULL)
 			return NULL;
 		*a = (struct jsl_runner__app_archive){
-			.set = set, .id = id, .jdk = identity->jdk};
+			.set = set,
+			.id = id,
+			.time_name = jsl_runner__app_time_name(identity->bundle),
+			.jdk = identity->jdk};
 		snprintf(a->function, sizeof(a->function), "%s",
 			 identity->function != NULL ? identity->function
 						    : "an application");
@@ -166,13 +169,15 @@ static bool touch(const struct jsl_runner__app_archive *a,
 	return jsl_runner__app_touch(&a->set->files, &name);
 }
 
+/* It marks the files as used. The time comes last, so that it outlasts the archive. */
 enum jsl_runner__app_need
 jsl_runner__app_archive_need(const struct jsl_runner__app_archive *a)
 {
 	bool has_list = touch(a, jsl_runner__app_archive_list_name(a));
+	bool has_archive = touch(a, jsl_runner__app_archive_name(a));
 
-	if (touch(a, jsl_runner__app_archive_name(a)) || a->has_archiver ||
-	    jsl_now_us() < a->not_before_us)
+	(void)touch(a, a->time_name);
+	if (has_archive || a->has_archiver || jsl_now_us() < a->not_before_us)
 		return JSL_APP_NEEDS_NOTHING;
 	return has_list ? JSL_APP_NEEDS_ARCHIVER : JSL_APP_NEEDS_LIST;
 }
@@ -250,17 +255,30 @@ void jsl_runner__app_archive_started(struct jsl_runner__app_archive *a,
 /* ---- files ---- */
 
 /** The files of running instances stay, even if the new file of @a has to go instead. */
-static void prune(const struct jsl_runner__app_archive *a)
+static void prune(const struct jsl_runner__app_archives *set,
+		  const struct jsl_runner__app_archive *a)
 {
-	jsl_list_foreach (it, &a->set->all) {
+	jsl_list_foreach (it, &set->all) {
 		const struct jsl_runner__app_archive *other = archive_of(it);
 
-		if (other == a || other->n_users == 0)
-			continue;
-		(void)touch(other, jsl_runner__app_archive_list_name(other));
-		(void)touch(other, jsl_runner__app_archive_name(other));
+		if (other != a && other->n_users > 0)
+			(void)jsl_runner__app_archive_need(other);
 	}
-	jsl_runner__app_prune(&a->set->files);
+	jsl_runner__app_prune(&set->files);
+}
+
+uint64_t jsl_runner__app_archives_time(const struct jsl_runner__app_archives *set,
+				       struct jsl_bytes bundle, uint64_t now_ms)
+{
+	struct jsl_runner__app_name name = jsl_runner__app_time_name(bundle);
+	uint64_t time_ms;
+
+	if (set->files.dir == NULL)
+		return now_ms;
+	time_ms = jsl_runner__app_keep_time(&set->files, &name, now_ms);
+	if (time_ms == now_ms)
+		prune(set, NULL);
+	return time_ms;
 }
 
 static bool store(struct jsl_runner__app_archive *a, struct jsl_runner__app_writer *w,
@@ -268,7 +286,8 @@ static bool store(struct jsl_runner__app_archive *a, struct jsl_runner__app_writ
 {
 	int err = jsl_runner__app_commit(&a->set->files, w, name);
 
-	prune(a);
+	(void)touch(a, a->time_name);
+	prune(a->set, a);
 	if (err == 0 && touch(a, *name))
 		return true;
 	jsl_runner__app_archive_fail(

@@ -27,6 +27,7 @@ struct jsl_runner__app_archive {
 	struct jsl_list link; /* in set->all */
 	struct jsl_runner__app_archives *set;
 	struct jsl_runner__archive_key id; /* of the owner, the bundle and the options */
+	struct jsl_runner__app_name time_name; /* of the bundle */
 	const struct jsl_runner__jdk *jdk;
 	char function[80]; /* for the log; the name that its first user had */
 	uint32_t n_users;
@@ -49,6 +50,11 @@ struct jsl_runner__app_identity {
 
 /** No user may be left. */
 void jsl_runner__app_archives_deinit(struct jsl_runner__app_archives *set);
+
+/** The time for the jars of the bundle with the key @bundle: @now_ms of the first call.
+ */
+uint64_t jsl_runner__app_archives_time(const struct jsl_runner__app_archives *set,
+				       struct jsl_bytes bundle, uint64_t now_ms);
 
 /** Find or add an archive, and count one more user. Returns NULL without memory. */
 struct jsl_runner__app_archive *

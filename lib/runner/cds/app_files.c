@@ -12,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/big_endian.h"
 #include "base/cleanup.h"
 #include "base/format.h"
 #include "base/util.h"
@@ -140,6 +141,54 @@ int jsl_runner__app_commit(const struct jsl_runner__app_files *files,
 	return err;
 }
 
+/* ---- times ---- */
+
+struct jsl_runner__app_name jsl_runner__app_time_name(struct jsl_bytes bundle)
+{
+	struct jsl_runner__archive_key key;
+	struct jsl_runner__app_name name;
+
+	jsl_hex(bundle.data, jsl_min(bundle.len, (sizeof(key.text) - 1) / 2), key.text);
+	snprintf(name.text, sizeof(name.text), "%s.time", key.text);
+	return name;
+}
+
+/** Returns 0 if there is no time. A file that a crash has left empty is removed. */
+static uint64_t read_time(const struct jsl_runner__app_files *files,
+			  const struct jsl_runner__app_name *name)
+{
+	jsl_autofree char *path = jsl_runner__app_path(files, name);
+	jsl_autoclose int fd = path != NULL ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+	uint8_t bytes[sizeof(uint64_t)];
+
+	if (fd < 0)
+		return 0;
+	if (read(fd, bytes, sizeof(bytes)) == sizeof(bytes) && jsl_get_be64(bytes) != 0)
+		return jsl_get_be64(bytes);
+	(void)unlink(path);
+	return 0;
+}
+
+uint64_t jsl_runner__app_keep_time(const struct jsl_runner__app_files *files,
+				   const struct jsl_runner__app_name *name,
+				   uint64_t now_ms)
+{
+	struct jsl_runner__app_writer w = {.fd = -1};
+	uint64_t stored_ms = read_time(files, name);
+	uint8_t bytes[sizeof(now_ms)];
+
+	if (stored_ms != 0)
+		return stored_ms;
+	jsl_put_be64(bytes, now_ms);
+	if (jsl_runner__app_write(files, &w, (struct jsl_bytes){bytes, sizeof(bytes)}) ==
+		    0 &&
+	    jsl_runner__app_commit(files, &w, name) == 0)
+		stored_ms =
+			read_time(files, name); /* another runner may have been first */
+	jsl_io_close(&w.fd);
+	return stored_ms != 0 ? stored_ms : now_ms;
+}
+
 /* ---- pruning ---- */
 
 struct entry {
@@ -160,7 +209,8 @@ static bool is_own(const char *name)
 	size_t len = strspn(name, "0123456789abcdef");
 
 	return len == sizeof(struct jsl_runner__archive_key) - 1 &&
-	       (strcmp(name + len, ".jsa") == 0 || strcmp(name + len, ".classes") == 0);
+	       (strcmp(name + len, ".jsa") == 0 || strcmp(name + len, ".classes") == 0 ||
+		strcmp(name + len, ".time") == 0);
 }
 
 static int add_entry(void *arg, const char *name)

@@ -3,8 +3,9 @@
 #define JSL_RUNNER_CDS_APP_FILES_H
 
 /*
- * The directory with the class lists and the archives of applications. It is a cache with
- * a size limit, which only this user can enter.
+ * The directory with the class lists and the archives of applications, and with the
+ * modification times of their jars, which an archive records. It is a cache with a size
+ * limit, which only this user can enter.
  *
  * A file has no name until it is complete, so a killed writer leaves nothing. Nobody
  * waits for the disk: Java verifies the checksums of an archive when it maps it.
@@ -24,7 +25,7 @@ struct jsl_runner__app_files {
 	uint64_t reserve_bytes; /* of the disk, which a writer leaves free */
 };
 
-/** The name of a file: KEY.classes or KEY.jsa. */
+/** The name of a file: KEY.classes, KEY.jsa or KEY.time. */
 struct jsl_runner__app_name {
 	char text[sizeof(struct jsl_runner__archive_key) + sizeof(".classes")];
 };
@@ -58,6 +59,14 @@ int jsl_runner__app_write(const struct jsl_runner__app_files *files,
 int jsl_runner__app_commit(const struct jsl_runner__app_files *files,
 			   struct jsl_runner__app_writer *w,
 			   const struct jsl_runner__app_name *name);
+
+/** The name of the time of the bundle with the key @bundle. */
+struct jsl_runner__app_name jsl_runner__app_time_name(struct jsl_bytes bundle);
+
+/** Returns the time that is stored as @name. Otherwise it stores and returns @now_ms. */
+uint64_t jsl_runner__app_keep_time(const struct jsl_runner__app_files *files,
+				   const struct jsl_runner__app_name *name,
+				   uint64_t now_ms);
 
 /** Remove the least recently used files beyond the limit, and those unused for 30 days.
  */

@@ -32,7 +32,8 @@ static void complete(struct jsl_instance *i)
 
 	if (text != NULL)
 		jsl_runner__archiver_add_list(
-			i->job, (struct jsl_bytes){text, evbuffer_get_length(l->text)});
+			i->job, (struct jsl_bytes){text, evbuffer_get_length(l->text)},
+			false);
 	drop(l);
 }
 
@@ -145,5 +146,12 @@ void jsl_instance_add_class_list(struct jsl_instance *i, const struct jsl_blob *
 	if (i->job != NULL && i->job->app_archive != NULL)
 		jsl_runner__archiver_add_list(
 			i->job,
-			(struct jsl_bytes){jsl_blob_data(list), jsl_blob_len(list)});
+			(struct jsl_bytes){jsl_blob_data(list), jsl_blob_len(list)},
+			true);
+}
+
+bool jsl_instance_class_archive_is_pending(const struct jsl_instance *i)
+{
+	return i->job != NULL && i->job->app_archive != NULL &&
+	       i->job->app_archive->has_archiver;
 }

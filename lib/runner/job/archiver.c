@@ -201,7 +201,7 @@ static void drop_orphans(const struct jsl_runner_job *user)
 }
 
 /** Without memory, the next start tries again. */
-static void queue(const struct jsl_runner_job *user)
+static void queue(const struct jsl_runner_job *user, bool is_urgent)
 {
 	const char *options[JSL_SPEC_JVM_OPTIONS_MAX];
 	struct jsl_spec spec = {.application = 1,
@@ -225,16 +225,19 @@ static void queue(const struct jsl_runner_job *user)
 	job->app_archive->has_archiver = true;
 	job->done = on_done;
 	job->arg = job;
-	jsl_list_push_back(&job->jobs->archivers, &job->link);
+	if (is_urgent)
+		jsl_list_push_front(&job->jobs->archivers, &job->link);
+	else
+		jsl_list_push_back(&job->jobs->archivers, &job->link);
 	jsl_runner__kick(job->host);
 }
 
 void jsl_runner__archiver_add_list(const struct jsl_runner_job *job,
-				   struct jsl_bytes list)
+				   struct jsl_bytes list, bool is_urgent)
 {
 	if (jsl_runner__app_archive_need(job->app_archive) == JSL_APP_NEEDS_LIST &&
 	    jsl_runner__app_archive_add_list(job->app_archive, list))
-		queue(job);
+		queue(job, is_urgent);
 }
 
 /* ---- the jobs that use an archive ---- */
@@ -284,7 +287,7 @@ void jsl_runner__archiver_attach(struct jsl_runner_job *job, const struct jsl_sp
 	job->app_archive = jsl_runner__app_archive_get(set, &identity);
 	if (job->app_archive != NULL &&
 	    jsl_runner__app_archive_need(job->app_archive) == JSL_APP_NEEDS_ARCHIVER)
-		queue(job);
+		queue(job, false);
 }
 
 void jsl_runner__archiver_rejected(const struct jsl_runner__jobs *jobs,

@@ -14,10 +14,12 @@
 /** Give @job an archive, unless its @spec or the runner rule that out. */
 void jsl_runner__archiver_attach(struct jsl_runner_job *job, const struct jsl_spec *spec);
 
-/** Store the class @list of @job's archive and queue an archiver, if it still lacks one.
+/**
+ * Store the class @list of @job's archive and queue an archiver, if it still lacks one.
+ * An archiver that @is_urgent runs next.
  */
 void jsl_runner__archiver_add_list(const struct jsl_runner_job *job,
-				   struct jsl_bytes list);
+				   struct jsl_bytes list, bool is_urgent);
 
 /** Let the next archiver run, if none does. */
 void jsl_runner__archivers_admit(struct jsl_runner__jobs *jobs);

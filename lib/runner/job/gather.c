@@ -137,7 +137,7 @@ static int ask_for_bundle(struct jsl_runner_job *job)
 		job->asked_bundle = false;
 	}
 	if (!job->asked_bundle && jsl_runner__bundle_open(job->bundle))
-		jsl_runner__unpack(job->jobs, job->bundle);
+		jsl_runner__unpack(job);
 	job->asked_bundle = true;
 	return 0;
 }

@@ -10,6 +10,7 @@
 #include <jsl/err.h>
 
 #include "base/big_endian.h"
+#include "base/clock.h"
 #include "base/util.h"
 #include "runner/job/program.h"
 #include "runner/job/spec.h"
@@ -79,21 +80,42 @@ static const struct jsl_runner__job_type unpacker_type = {
 	.on_field = on_field,
 };
 
-static int start(struct jsl_runner__jobs *jobs, struct jsl_runner__bundle *b)
+/** An application keeps the time of its first unpacking, on which its archive depends. */
+static uint64_t file_time_ms(const struct jsl_runner_job *user)
 {
+	const struct jsl_bytes key = {user->bundle->key, sizeof(user->bundle->key)};
+	uint64_t now_ms = jsl_wall_us() / 1000;
+
+	if (user->launch == NULL)
+		return now_ms;
+	return jsl_runner__app_archives_time(&user->jobs->pool->archives->applications,
+					     key, now_ms);
+}
+
+static int put_u64(struct jsl_runner_job *job, uint8_t tag, uint64_t value)
+{
+	uint8_t bytes[sizeof(value)];
+
+	jsl_put_be64(bytes, value);
+	return jsl_runner__frame_put(job->program, tag, bytes, sizeof(bytes));
+}
+
+static int start(const struct jsl_runner_job *user)
+{
+	struct jsl_runner__jobs *jobs = user->jobs;
+	struct jsl_runner__bundle *b = user->bundle;
 	/* Java prints a warning for each line that a manifest repeats. */
 	const struct jsl_spec spec = {.stored_files = b->files,
 				      .n_stored_files = b->n_files,
 				      .cut_error_output = 1};
-	uint8_t reserve[sizeof(uint64_t)];
 	struct jsl_runner_job *job;
 	int err = jsl_runner__job_make(&job, jobs, &unpacker_type, &spec, NULL);
 
 	if (err != 0)
 		return err;
-	jsl_put_be64(reserve, jobs->dirs->reserve_bytes);
-	err = jsl_runner__frame_put(job->program, JSL_TAG_RESERVE, reserve,
-				    sizeof(reserve));
+	err = put_u64(job, JSL_TAG_RESERVE, jobs->dirs->reserve_bytes);
+	if (err == 0)
+		err = put_u64(job, JSL_TAG_FILE_TIME, file_time_ms(user));
 	if (err == 0 &&
 	    evbuffer_add(job->program, b->layout.fields.data, b->layout.fields.len) < 0)
 		err = -ENOMEM;
@@ -111,13 +133,13 @@ static int start(struct jsl_runner__jobs *jobs, struct jsl_runner__bundle *b)
 	return 0;
 }
 
-void jsl_runner__unpack(struct jsl_runner__jobs *jobs, struct jsl_runner__bundle *b)
+void jsl_runner__unpack(const struct jsl_runner_job *user)
 {
-	int err = start(jobs, b);
+	int err = start(user);
 
 	if (err != 0)
-		on_done(b, &(struct jsl_result){.status = JSL_STATUS_INTERNAL,
-						.message = jsl_strerror(err)});
+		on_done(user->bundle, &(struct jsl_result){.status = JSL_STATUS_INTERNAL,
+							   .message = jsl_strerror(err)});
 }
 
 static void cancel_unwanted(struct jsl_list *list)

@@ -10,8 +10,9 @@
 
 #include "runner/job/job.h"
 
-/** Start an unpacker for @b. Each outcome is passed to jsl_runner__bundle_unpacked(). */
-void jsl_runner__unpack(struct jsl_runner__jobs *jobs, struct jsl_runner__bundle *b);
+/** Start an unpacker for @user's bundle. Each outcome goes to
+ * jsl_runner__bundle_unpacked(). */
+void jsl_runner__unpack(const struct jsl_runner_job *user);
 
 /** Cancel the unpackers of the bundles that no job waits for. */
 void jsl_runner__unpackers_tidy(struct jsl_runner__jobs *jobs);

@@ -86,8 +86,8 @@
  *
  * START has VOLUME if the agent could otherwise write files of the job into a volume.
  *
- * UNPACK fills a bundle. It has JARS, RESERVE, perhaps TASK, the layout, and the bundle's
- * stored files. ENDED has the fields of the manifest, NAME and UNPACKED.
+ * UNPACK fills a bundle. It has JARS, RESERVE, FILE_TIME, perhaps TASK, the layout, and
+ * the bundle's stored files. ENDED has the fields of the manifest, NAME and UNPACKED.
  *
  * In all these cases ENDED may have the outcome REFUSED with a MESSAGE.
  *
@@ -242,8 +242,9 @@ enum jsl_runner__tag {
 	JSL_TAG_PORTLESS = 110, /* empty: a background service that takes no calls */
 	JSL_TAG_COMMAND = 111,	/* the class to run once, or empty for the usual one */
 	JSL_TAG_ABSENT_VOLUME =
-		112,	       /* with CHECK: where the command will have a volume */
-	JSL_TAG_EXTRACT = 113, /* empty: part of the layout; see jsl_spec.extract */
+		112,		 /* with CHECK: where the command will have a volume */
+	JSL_TAG_EXTRACT = 113,	 /* empty: part of the layout; see jsl_spec.extract */
+	JSL_TAG_FILE_TIME = 114, /* u64: ms since 1970, for unpacked files */
 };
 
 enum jsl_runner__call_flag {

@@ -3,11 +3,13 @@
 # test-tags: ci
 """W35: an application gets a class archive from a real start, and never depends on it."""
 
+import time
 import unittest
 
 from archived_function import Archived
 from fixture import Cluster
 
+began_s = int(time.time())
 cluster = Cluster(settings="volumes { snapshots = no }", token="t" * 32).start()
 admin = cluster.gateway.client
 ann = admin.with_new_key("ann", hosting=True)
@@ -33,6 +35,8 @@ class Archives(unittest.TestCase):
         cluster.peers[0].kill()
         cluster.start()
         self.assertTrue(shop.has_archive())
+        [modified_s] = shop.modified_s()
+        self.assertTrue(began_s <= modified_s <= time.time(), modified_s)
         self.assertIn("other a", shop.client("exec", "--main 'Script$Other' -- a"))
         self.assertEqual((shop.builds(), shop.failures()), (1, []))
 

@@ -10,16 +10,18 @@ import signal
 import tempfile
 import unittest
 from pathlib import Path
+from zipfile import ZipFile
 
 from archived_function import Archived, build
 from fixture import Cluster, read_proc, wait_for, with_descendants
-from fixture.jdks import choose_jdks, copy_jdk
+from fixture.jdks import choose_jdks, copy_jdk, java_version
 
 SETTINGS = "volumes {{ snapshots = no }} runner {{ slots = 1 {} }}"
 
 
 def files(cluster: Cluster, suffix: str) -> list[Path]:
-    return list(cluster.data.glob(f"archive/applications/*{suffix}"))
+    return [file for file in cluster.data.glob(f"archive/applications/*{suffix}")
+            if file.suffix != ".time"]
 
 
 def dumpers(cluster: Cluster) -> list[int]:
@@ -72,6 +74,35 @@ class Faults(unittest.TestCase):
             cluster = self.start(f'jdk "own" {{ home = "{jdk}" }}')
             words = " ".join(f"--jvm-option={option}" for option in options)
             Archived(cluster, cluster.gateway.client, "shop", f"--jdk own {words}").obtain_archive()
+
+    def test_the_newest_jdk_links_the_classes_for_each_collector(self) -> None:
+        jdk, = choose_jdks("newest")
+        if java_version(jdk) < 25:
+            self.skipTest("an AOT cache needs JDK 25")
+        cluster = self.start(f'jdk "own" {{ home = "{jdk}" }}')
+        for name in "G1", "Serial", "Parallel", "Shenandoah":
+            Archived(cluster, cluster.gateway.client, name.lower(),
+                     f"--jdk own --jvm-option=-XX:+Use{name}GC").obtain_archive()
+        # Only an AOT cache has the class of a lambda that has never run.
+        self.assertEqual([b"Library$$Lambda" in file.read_bytes()
+                          for file in files(cluster, ".jsa")], [True] * 4)
+
+    def test_jars_keep_their_times_in_each_layout(self) -> None:
+        cluster = self.start()
+        app = build(cluster.dir)
+        stored = shutil.copy(app / "library.jar", cluster.dir)
+        with ZipFile(stored, "a") as jar:
+            jar.writestr("padding", os.urandom(2 << 20))  # too large for an inline file
+        functions = [Archived(cluster, cluster.gateway.client, name, options, artifact)
+                     for name, options, artifact in (
+                         ("whole", "", "all.jar"), ("parts", f"--jar {app}/library.jar", "app.jar"),
+                         ("added", f"--main-jar app.jar --file {stored}", "."))]
+        for function in functions:
+            function.obtain_archive()
+        cluster.peers[0].stop()
+        cluster.start()
+        for function in functions:
+            self.assertEqual((function.has_archive(), len(function.modified_s())), (True, 1))
 
     def test_a_full_cache_keeps_the_archives_of_running_instances(self) -> None:
         cluster = self.start("class-archives-mb = 30")  # an archive has about 20 MB

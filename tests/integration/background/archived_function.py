@@ -2,6 +2,7 @@
 """Script.java as a jar with a library, which gets a class archive."""
 
 import functools
+import re
 import subprocess
 from pathlib import Path
 from zipfile import ZipFile, ZipInfo
@@ -9,7 +10,9 @@ from zipfile import ZipFile, ZipInfo
 from fixture import Client, Cluster, wait_for
 from script_function import SOURCE, Script
 
-LIBRARY = "public class Library { static final long BEGAN = System.nanoTime(); }"
+LIBRARY = """public class Library {
+    static final long BEGAN = System.nanoTime();
+    static Runnable unused() { return () -> { }; } }"""
 LAUNCHER = """public class Launcher {
     public static void premain(String arguments) { }
     public static void main(String[] args) throws Exception {
@@ -17,6 +20,8 @@ LAUNCHER = """public class Launcher {
                 java.nio.file.Path.of("/proc/self/cmdline")).contains("-Xshare:on"))
             System.exit(3);
         System.out.println(Library.BEGAN);
+        System.out.println("modified " + Library.class.getResource("Library.class")
+            .openConnection().getLastModified());
         Script.main(args);
     } }"""
 
@@ -43,11 +48,11 @@ class Archived(Script):
     """A server that appends a row to its volume in each start, as a migration would."""
 
     def __init__(self, cluster: Cluster, api: Client, name: str, options: str = "",
-                 artifact: str = "all.jar") -> None:
+                 artifact: str = "all.jar", volume: bool = True) -> None:
         super().__init__(api, name)
         self.cluster = cluster
         self.client("deploy", f"{build(cluster.dir) / artifact} --server --health-path / "
-                    f"--volume data {options} -- add=start serve")
+                    f"{options} " + ("--volume data -- add=start serve" if volume else "-- serve"))
 
     def has_archive(self) -> bool:
         self.rows()
@@ -57,6 +62,10 @@ class Archived(Script):
         """Returns whether the new instance has the archive. The old one completes its list."""
         self.client("restart")
         return self.has_archive()
+
+    def modified_s(self) -> set[int]:
+        """What its instances would send as Last-Modified for a resource in a jar."""
+        return {int(ms) // 1000 for ms in re.findall(r"modified (-?\d+)", self.client("logs"))}
 
     def builds(self) -> int:
         return len(self._lines(f"class archive of {self.name}: built"))

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: long-functions
-"""O4, W35: a worker has the class archive of an application before it has ever started it."""
+"""O4, M5, W35: a worker has the class archive of an application before it has ever started it."""
 
 import sys
 import unittest
@@ -14,6 +14,7 @@ sys.path.append(str(Path(__file__).parent.parent / "background"))
 from archived_function import Archived  # noqa: E402
 
 cluster = DiskCluster(volumes="takeover-ms = 2000 snapshots = no", token="administrator")
+cluster.gateway.settings = "change-voters = yes"
 api = cluster.start().gateway.client
 
 
@@ -30,16 +31,24 @@ class Successors(unittest.TestCase):
         self.assertEqual((shop.has_archive(), shop.rows()), (True, ["start"] * 2))
         cluster.start()
 
-    def test_the_target_of_a_move_builds_the_archive(self) -> None:
+    def test_the_target_of_a_move_starts_with_the_archive(self) -> None:
         wiki = Archived(cluster, api, "wiki", "--jvm-option=-Dwiki")
         wiki.obtain_archive()
-        target = api.ok("GET", "/volumes/wiki").json["worker"] % 3 + 1
-        lists = set(cluster.dir.glob(f"peer-{target}/archive/*/*.classes"))
-        wiki.client("volume", f"move {target}")
-        # The target's own list could not be complete so soon, because no call has come.
-        self.assertGreater(set(cluster.dir.glob(f"peer-{target}/archive/*/*.classes")), lists)
-        wiki.await_builds(2)
-        self.assertTrue(wiki.restart())
+        wiki.client("volume", f"move {api.ok('GET', '/volumes/wiki').json['worker'] % 3 + 1}")
+        self.assertEqual((wiki.has_archive(), wiki.rows()), (True, ["start"] * 4))
+
+    def test_the_successor_of_a_drained_machine_builds_the_archive(self) -> None:
+        blog = Archived(cluster, api, "blog", "--jvm-option=-Dblog --idle-ms 3000", volume=False)
+        blog.rows()
+        worker = api.ok("GET", "/functions/blog/instances").json["instances"][0]["worker"]
+        blog.await_builds(1)
+        blog.await_states()
+        starts = blog.client("logs").count("modified")
+        api.ok("POST", f"/machines/{worker}/drain")
+        self.addCleanup(api.ok, "POST", f"/machines/{worker}/resume")
+        blog.await_builds(2)
+        self.assertEqual(blog.client("logs").count("modified"), starts)
+        self.assertTrue(blog.has_archive())
 
 
 with cluster:

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from jar_runner import FILES, HOMES, TOP, Json, feature_of, manifest, sample, store
 from jar_tests import LAMBDA, MAIN, PROBE, Case, function, library, program
-from zips import DATE, FIRST_DATE, Item, ntfs_time, pack, unix_time, zeros
+from zips import Item, ntfs_time, pack, unix_time, zeros
 
 NOBODY = 65534
 LAUNCHER = 'org.springframework.boot.loader.launch.JarLauncher'
@@ -42,8 +42,8 @@ def boot(*items: Item, launcher: str = LAUNCHER, lines: tuple[str, ...] = (),
                      nested(sample('Probe')), *items, extract=1, **spec)
 
 
-def nested_library(name: str, date: int = DATE) -> Item:
-    return Item(f'BOOT-INF/lib/{name}.jar', library(Item('r', name.encode())), date=date)
+def nested_library(name: str) -> Item:
+    return Item(f'BOOT-INF/lib/{name}.jar', library(Item('r', name.encode())))
 
 
 class Quick(Case):
@@ -57,25 +57,6 @@ class Quick(Case):
         self.expect({'property java.class.path': path, 'resources r': 'root classes b a',
                      'protocol /app/': 'jar', 'open java.util': 'true', 'version': '1.2'}, **spec)
         self.refused(f'not found in the archive: "{LAUNCHER}"', **spec | {'extract': 0})
-
-    def test_jars_have_the_same_size_and_time_wherever_they_are_unpacked(self) -> None:
-        specs = [boot(nested_library('a', DATE + 1), jars=[store(library(), 'b.jar')]),
-                 application(Item('undated.jar', library(), date=FIRST_DATE),
-                             jars=[store(pack([Item('c', date=FIRST_DATE)]), 'c.jar')],
-                             stored_files=[store(library(), 'lib/added.jar')])]
-        found = []
-        for zone in 'Asia/Tokyo', 'America/Lima':
-            self.runner = self.start(wrapper=['env', f'TZ={zone}'])
-            self.assertEqual([r['status'] for r in self.runner.run_all(*specs)], ['ok', 'ok'])
-            found.append(sorted((jar.name, jar.stat().st_size, jar.stat().st_mtime_ns)
-                                for jar in self.runner.shelf.rglob('*.jar')
-                                if not jar.is_symlink()))
-        self.assertEqual(found[0], found[1])
-        times = {name: time_ns // 10**9 for name, _, time_ns in found[0]}
-        self.assertEqual((times['unnamed.jar'], times['a.jar']), (1580774400, 1580774400))
-        # Without a real time, each content has its own time before 1970.
-        undated = {times[name] for name in ('b.jar', 'c.jar', 'undated.jar', 'added.jar')}
-        self.assertEqual((len(undated), max(undated) < 0), (3, True))
 
     def test_directory(self) -> None:
         self.expect({'source': 'lib/boot/probe-1.0.jar', 'read conf/a': 'packed',

@@ -11,8 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.zip.CRC32;
-import java.util.zip.CheckedOutputStream;
 import jsl.agent.error.Refusal;
 
 /**
@@ -27,10 +25,9 @@ final class ApplicationDirectory {
 	}
 
 	/** Add a file of the job, whose name the runner has checked. It replaces a packed file. */
-	void add(JobFiles.Stored file) throws IOException, Refusal {
+	void add(JobFiles.Stored file, long modifiedMs) throws IOException, Refusal {
 		File target = new File(top, file.name);
 		File existing = target.getParentFile();
-		CRC32 checksum = new CRC32();
 
 		while (!existing.exists())
 			existing = existing.getParentFile();
@@ -41,11 +38,10 @@ final class ApplicationDirectory {
 			throw new Refusal("The file " + Refusal.quote(file.name) + " has more than " +
 				ZipTree.DEPTH_MAX + " path components. Choose another name for --file");
 		Files.createDirectories(target.getParentFile().toPath());
-		try (OutputStream out = new CheckedOutputStream(new FileOutputStream(target), checksum)) {
+		try (OutputStream out = new FileOutputStream(target)) {
 			Files.copy(file.path.toPath(), out);
 		}
-		if (JarTime.appliesTo(file.name))
-			JarTime.set(target, JarTime.ofChecksum(checksum.getValue()));
+		target.setLastModified(modifiedMs);
 	}
 
 	File mainJar(String path) throws IOException, Refusal {

@@ -26,6 +26,7 @@ public final class Archive {
 	public boolean isDirectory; /* the task root is the writable working directory */
 	File jars; /* has the links of the class path; null: there are no jars either */
 	long reserve; /* for the unpacker: bytes of the disk that must stay free */
+	long timeMs; /* for the unpacker: the time of the files that have no time of their own */
 	final Layout layout = new Layout(); /* for the unpacker */
 	public String mainClass = ""; /* of the manifest */
 	private final JarLauncher launcher = new JarLauncher();
@@ -69,6 +70,9 @@ public final class Archive {
 			break;
 		case Frame.RESERVE:
 			reserve = ByteBuffer.wrap(value).getLong();
+			break;
+		case Frame.FILE_TIME:
+			timeMs = ByteBuffer.wrap(value).getLong();
 			break;
 		case Frame.MAIN_CLASS:
 			mainClass = text;

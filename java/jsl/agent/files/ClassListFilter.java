@@ -8,11 +8,12 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Removes the lines from a class list that would make Java fail to write an archive. A class of
- * a custom loader has the line "NAME id: N super: N interfaces: N... source: PATH". Its jar may
- * have been in the instance's /tmp or volume, and then its subclasses have to go too.
+ * Prepares a class list for writing an archive. A class of a custom loader has the line
+ * "NAME id: N super: N interfaces: N... source: PATH". Java fails if that jar was in the
+ * instance's /tmp or volume, so such a line has to go, together with those of its subclasses.
  */
 public final class ClassListFilter {
 	private static final String SOURCE = " source: ";
@@ -38,5 +39,25 @@ public final class ClassListFilter {
 				removedIds.add(words.get(ID));
 		}
 		return kept;
+	}
+
+	/**
+	 * The lines "@cp NAME INDEX...", which let Java resolve the references of the listed classes
+	 * in advance, as far as that runs none of their code. A JVM would write these lines only when
+	 * it exits, so they name all references instead of the used ones.
+	 */
+	public static List<String> references(List<String> list) {
+		List<String> lines = new ArrayList<>();
+
+		for (String line : list) {
+			String name = line.split(" ", 2)[0];
+			ClassHead head = line.contains(SOURCE) || name.startsWith("@") ? null
+				: ClassHead.read(ClassLoader.getSystemResourceAsStream(name + ".class"));
+
+			if (head != null)
+				lines.add(head.references().stream().map(String::valueOf)
+					.collect(Collectors.joining(" ", "@cp " + name + " ", "")));
+		}
+		return lines;
 	}
 }

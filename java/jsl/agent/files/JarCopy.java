@@ -86,7 +86,6 @@ final class JarCopy {
 					tree.zip.copy(named.getValue(), out);
 			}
 		}
-		JarTime.set(to, JarTime.ofEntries(tree.items.values()));
 	}
 
 	private static ZipEntry entryOf(String name, ZipItem item) {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.TreeSet;
 import jsl.agent.error.Refusal;
@@ -156,12 +155,12 @@ public final class Unpacker {
 		ApplicationDirectory directory = new ApplicationDirectory(bundle.task);
 
 		checkDisk(tree.diskBytes());
-		tree.setTimeOfUndatedFiles(System.currentTimeMillis());
+		tree.setTimeOfUndatedFiles(bundle.timeMs);
 		diskBytes += tree.extract(bundle.task, true);
 		for (JobFiles.Stored file : added) {
 			count("The file " + Refusal.quote(file.name), file.path.length());
 			checkDisk(file.path.length());
-			directory.add(file);
+			directory.add(file, bundle.timeMs);
 			diskBytes += file.path.length();
 		}
 		if (layout.mainJar != null) {
@@ -217,8 +216,14 @@ public final class Unpacker {
 				JarCopy.writeUnsigned(tree, copy);
 			addToPath(tree, copy);
 		}
-		diskBytes += copy.length();
+		finishCopy(copy);
 		need(tree, tree.oldestClass());
+	}
+
+	/** The copy need not exist. A class archive fits only a jar with the same time. */
+	private void finishCopy(File copy) {
+		copy.setLastModified(bundle.timeMs);
+		diskBytes += copy.length();
 	}
 
 	private void openArchive(ZipTree tree, JarManifest manifest, File copy)
@@ -257,8 +262,6 @@ public final class Unpacker {
 
 	/** As with the launcher, the resources of the libraries have the time of the application. */
 	private void openExtracted(ZipTree tree, BootJar boot, File copy) throws IOException, Refusal {
-		FileTime time = JarTime.ofEntries(tree.items.values());
-
 		JarCopy.writePart(tree, boot.application, copy);
 		addToPath(tree, copy);
 		if (!boot.shadowed.isEmpty()) {
@@ -266,11 +269,11 @@ public final class Unpacker {
 
 			JarCopy.writePart(tree, boot.shadowed, second);
 			addToPath(tree, second);
-			diskBytes += second.length();
+			finishCopy(second);
 		}
 		diskBytes += tree.extract(bundle.task, false);
 		for (String name : boot.libraries) {
-			JarTime.set(new File(bundle.task, name), time);
+			new File(bundle.task, name).setLastModified(bundle.timeMs);
 			addLibrary(tree, name);
 		}
 	}

@@ -103,7 +103,6 @@ final class ZipTree {
 	/**
 	 * Makes extract() give this time to files without a real one. Web servers derive ETag and
 	 * Last-Modified from it, so a constant time would hide each new version from browsers.
-	 * For jars, see JarTime.
 	 */
 	void setTimeOfUndatedFiles(long ms) {
 		undatedMs = ms;
@@ -130,12 +129,7 @@ final class ZipTree {
 		try (OutputStream out = new FileOutputStream(file)) {
 			zip.copy(item, out);
 		}
-		if (undatedMs == 0 || !item.isUndated())
-			file.setLastModified(item.modifiedMs());
-		else if (JarTime.appliesTo(item.name))
-			JarTime.set(file, JarTime.ofChecksum(item.crc));
-		else
-			file.setLastModified(undatedMs);
+		file.setLastModified(undatedMs != 0 && item.isUndated() ? undatedMs : item.modifiedMs());
 		if (item.isExecutable())
 			file.setExecutable(true);
 	}

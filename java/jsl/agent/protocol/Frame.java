@@ -149,6 +149,7 @@ public final class Frame {
 	static final int COMMAND = 111; /* the class to run once, or empty for the usual one */
 	public static final int ABSENT_VOLUME = 112; /* with CHECK: where the command will have one */
 	public static final int EXTRACT = 113; /* empty: part of the layout */
+	public static final int FILE_TIME = 114; /* u64: ms since 1970, for unpacked files */
 
 	/* flags of CALL */
 	public static final int CALL_MAY_STREAM = 1; /* event streams and large responses */

@@ -141,11 +141,13 @@ struct host_restore {
 struct host_standby {
 	struct jsl_catalog_observer observer;
 	uint64_t digest;     /* of the disks for which this worker stands by */
+	uint64_t drained;    /* a digest of the machines that are drained */
 	uint64_t passed;     /* the versions up to this number are done */
 	uint64_t number;     /* of the version that is being prepared, or 0 */
 	uint64_t request_id; /* for its class list, or 0 */
 	uint64_t pause_us;   /* between two passes; 0: no version has been wanted yet */
 	uint64_t again_us;   /* 0: the last pass has found none */
+	bool awaits_archive; /* for a move */
 	struct jsl_instance *jvm;
 };
 
@@ -393,6 +395,8 @@ void host__awake(struct host_instance *i, uint64_t now_us);
 void host__init_standby(struct host *h);
 /** Begin to prepare the next version, if there is one. */
 uint64_t host__stand_by(struct host *h, uint64_t now_us);
+/** For peer_volumes_callbacks. */
+bool host__is_preparing(void *arg, uint64_t volume_id);
 /** The reply to CLASS_LIST (given), or NULL. */
 struct jsl_blob *host__class_list(const struct host *h, struct jsl_bytes query);
 void host__free_standby(struct host *h);

@@ -112,6 +112,7 @@ const struct peer_volumes_callbacks host__volume_callbacks = {
 	.on_note = on_note,
 	.on_reopen = on_reopen,
 	.on_resume = on_resume,
+	.is_preparing = host__is_preparing,
 	.on_change = on_change,
 };
 

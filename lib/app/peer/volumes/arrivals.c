@@ -22,6 +22,7 @@
 /* The pauses grow, and add up to more than the leader waits for a worker (S50). */
 #define PAUSE_US     UINT64_C(50000)
 #define ATTEMPTS_MAX 40
+#define PREPARE_US   UINT64_C(45000000) /* for two class archives of Spring Boot */
 #define SLACK_BYTES  (64 * VOLUME_MB)
 
 void volume__ask_later(struct peer_volume *v, const char *cause)
@@ -88,13 +89,26 @@ static void on_reply(void *arg, const struct jsl_node_reply *reply)
 	}
 }
 
+/* Calls wait for the start on the target, which a class archive shortens (W35). */
+static bool awaits_preparation(struct peer_volume *v, uint64_t now_us)
+{
+	if (v->move.prepared_us == 0)
+		v->move.prepared_us = now_us + PREPARE_US;
+	if (now_us >= v->move.prepared_us ||
+	    !v->all->callbacks->is_preparing(v->all->arg, v->id))
+		return false;
+	v->move.retry_us = now_us + PAUSE_US;
+	return true;
+}
+
 void volume__ask_source(struct peer_volume *v, const Store__Volume *record)
 {
 	Functions__VolumeRequest query = FUNCTIONS__VOLUME_REQUEST__INIT;
 	jsl_autounref struct jsl_blob *request = NULL;
 	int r = -ENOMEM;
 
-	if (v->move.request_id != 0 || jsl_now_us() < v->move.retry_us)
+	if (v->move.request_id != 0 || jsl_now_us() < v->move.retry_us ||
+	    awaits_preparation(v, jsl_now_us()))
 		return;
 	v->move.retry_us = 0;
 	query.kind = FUNCTIONS__VOLUME_REQUEST__KIND__SEND;

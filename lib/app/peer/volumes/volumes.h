@@ -54,6 +54,8 @@ struct peer_volumes_callbacks {
 	void (*on_reopen)(void *arg, uint64_t number);
 	/** The version @number had an instance under the last owner of its disk. */
 	void (*on_resume)(void *arg, uint64_t number);
+	/** True while the worker prepares the start of the arriving volume's function. */
+	bool (*is_preparing)(void *arg, uint64_t volume_id);
 	/** Called after any of these, and whenever a problem may have changed. */
 	void (*on_change)(void *arg);
 };

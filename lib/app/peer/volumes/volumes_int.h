@@ -111,6 +111,7 @@ struct volume_move {
 	bool may_send; /* it is the source of a stream */
 	/* As the target of a stream. */
 	uint64_t request_id, retry_us; /* 0: none */
+	uint64_t prepared_us; /* when it stops waiting for is_preparing; 0: not begun */
 	unsigned n_attempts;
 	bool is_caught_up, leaves_snapshots;
 
