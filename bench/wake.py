@@ -11,13 +11,14 @@ of the rounds. The parts:
            `java -jar`, of the JDK's own recipe, and of an instance without and with its class
            archive. Also the memory of ten instances
     first  the same for `java -jar`, and for a sleeping instance whose image is not in the page
-           cache. Also its memory meanwhile
+           cache, with and without its class archive there. Also its memory meanwhile
     rate   wrk with 64 connections, just before a sleep and just after the wake
     many   100 applications on one worker with 2 GB for instances, called at random. Two more
            voters run no functions. This part takes half an hour
 """
 
 import argparse
+import ctypes
 import glob
 import os
 import random
@@ -37,7 +38,9 @@ from services import SPRING_HEAP_MB, SPRING_IN_MEMORY, SPRING_PATH, spring_jar, 
 
 MB = 1 << 20
 PLAIN, PLAIN_WAKE, WAKE = "java -jar", "a wake without an archive", "a wake"
+EVICTED_WAKE = "a wake with an evicted archive"
 FUNCTIONS = {PLAIN_WAKE: "plain", WAKE: "notes"}
+SYS_PROCESS_MADVISE, MADV_PAGEOUT = 440, 21
 WARM_UP_S = 180  # while the JIT compiler is still at work, any later rate would be higher
 SLEEPS_PER_ROUND = 5  # single rates vary far more than the effect of a sleep
 APPLICATIONS, MEMORY_MB, CALLS, CALLS_PER_S = 100, 2048, 300, 1
@@ -58,15 +61,33 @@ def wake(cluster: Cluster, path: str) -> None:
     expect("JSL-Woken" in cluster.ok("GET", path).headers, "the call has woken no instance")
 
 
+def uncache(path: str) -> None:
+    with open(path, "rb") as file:
+        os.fdatasync(file)
+        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+
+
 def uncache_images(cluster: Cluster) -> None:
     """An image has no name, so it can only be reached through a descriptor."""
     images = [link for pid in cluster.pids() for link in glob.glob(f"/proc/{pid}/fd/*")
               if os.path.basename(os.path.realpath(link)).startswith("#")]
     expect(images, "no image is open")
     for link in images:
-        with open(link, "rb") as image:
-            os.fdatasync(image)
-            os.posix_fadvise(image.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+        uncache(link)
+
+
+def evict_archives(cluster: Cluster) -> None:
+    """As a lack of memory would. The page cache keeps a page for as long as it is mapped."""
+    for pid in cluster.pids():
+        for line in read_proc(f"/proc/{pid}/maps").splitlines():
+            if line.endswith(".jsa"):
+                start, end = (int(word, 16) for word in line.split()[0].split("-"))
+                with open(os.pidfd_open(pid), "rb", buffering=0) as process:
+                    ctypes.CDLL(None).syscall(SYS_PROCESS_MADVISE, process.fileno(),
+                                              (ctypes.c_size_t * 2)(start, end - start), 1,
+                                              MADV_PAGEOUT, 0)
+    for path in cluster.fixture.data.glob("archive/applications/*.jsa"):
+        uncache(str(path))
 
 
 def sleeper_mb(cluster: Cluster) -> float:
@@ -97,6 +118,7 @@ def first(args: argparse.Namespace) -> None:
     for name, fields in (PLAIN_WAKE, {"class_archive": False}), (WAKE, {"extract": True}):
         paths[name] = deploy(cluster, FUNCTIONS[name], idle_ms=1000, **fields)
     obtain_archive(cluster, FUNCTIONS[WAKE])
+    paths[EVICTED_WAKE] = paths[WAKE]
     times: dict[str, list[float]] = {name: [] for name in [PLAIN, *paths]}
     memory = []
     for _ in range(args.n):
@@ -106,6 +128,8 @@ def first(args: argparse.Namespace) -> None:
                 wait_for_state(cluster.fixture, function, "sleeping")
             memory.append(sleeper_mb(cluster))
             uncache_images(cluster)
+            if name == EVICTED_WAKE:
+                evict_archives(cluster)
             times[name].append(timed_ms(lambda: wake(cluster, path)))
     images = []
     for function in FUNCTIONS.values():
