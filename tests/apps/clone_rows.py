@@ -32,6 +32,7 @@ def try_migration(run: Run) -> None:
     for name in "ann", "Ann":
         shop.ok("PUT", f"/customers/{name}")
     before = [instance["id"] for instance in instances(run.cluster, "shop")]
+    version = shop.ok("GET", "/customers").headers["JSL-Version"]
 
     print(run.shell(f"{CLONE} 2>&1"))
     shop.ok("PUT", "/customers/bob")
@@ -44,7 +45,7 @@ def try_migration(run: Run) -> None:
          staging.ok("GET", "/customers").json)
 
     response = shop.ok("GET", "/customers")
-    same("production", ("1", [{"NAME": name} for name in ("Ann", "ann", "bob")]),
+    same("production", (version, [{"NAME": name} for name in ("Ann", "ann", "bob")]),
          (response.headers["JSL-Version"], response.json))
     same("its instance", before, [instance["id"] for instance in instances(run.cluster, "shop")])
     run.shell("jsl-client deploy")
