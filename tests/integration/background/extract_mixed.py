@@ -15,7 +15,7 @@ new, old = (gateway.client for gateway in cluster.gateways)
 
 
 def fields_of(name: str) -> dict[str, object]:
-    shown = new.retry("GET", f"/functions/{name}").json
+    shown = new.retry("GET", f"/functions/{name}").json["request"]
     return {field: shown.get(field) for field in FIELDS}
 
 
