@@ -254,14 +254,17 @@ void jsl_runner__app_archive_started(struct jsl_runner__app_archive *a,
 
 /* ---- files ---- */
 
-/** The files of running instances stay, even if the new file of @a has to go instead. */
+/**
+ * The files of running instances stay, even if the new file of @a has to go instead.
+ * @a may be NULL.
+ */
 static void prune(const struct jsl_runner__app_archives *set,
 		  const struct jsl_runner__app_archive *a)
 {
 	jsl_list_foreach (it, &set->all) {
 		const struct jsl_runner__app_archive *other = archive_of(it);
 
-		if (other != a && other->n_users > 0)
+		if (other->n_users > 0 && (a == NULL || other != a))
 			(void)jsl_runner__app_archive_need(other);
 	}
 	jsl_runner__app_prune(&set->files);
