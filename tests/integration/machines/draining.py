@@ -20,7 +20,9 @@ from tar_bytes import unpack
 cluster = GrownCluster()
 (cluster.dir / "repository").mkdir()
 local = f'volumes {{ restic = "{RESTIC}" }}'
-first = cluster.found(f"""volumes {{ restic = "{RESTIC}"  repository = "{cluster.dir}/repository"
+# Beside other tests, a leader can lose the default lease, which the cluster reports as a problem.
+first = cluster.found(f"""election {{ lease-ms = 3000 }}
+    volumes {{ restic = "{RESTIC}"  repository = "{cluster.dir}/repository"
     password-file = "{cluster.write_secret("password", "sesame")}" }}""")
 shop = Ledger(first.api, "shop").release("v1")
 Ledger(first.api, "page", volume=None, volume_mb=None).release("v1")
