@@ -42,15 +42,15 @@
     <!-- The container declares these repositories, but the build uses only Maven Central. -->
     <repository>
       <id>spring-milestones</id>
-      <url>file:///nonexistent</url>
+      <url>file://${project.basedir}</url>
     </repository>
     <repository>
       <id>spring-snapshots</id>
-      <url>file:///nonexistent</url>
+      <url>file://${project.basedir}</url>
     </repository>
     <repository>
       <id>sonatype-central-snapshots</id>
-      <url>file:///nonexistent</url>
+      <url>file://${project.basedir}</url>
     </repository>
   </repositories>
 
