@@ -9,6 +9,7 @@ include $(srcdir)/lib/app/disk/Makefile.inc
 include $(srcdir)/lib/app/logs/Makefile.inc
 include $(srcdir)/lib/app/transfer/Makefile.inc
 include $(srcdir)/lib/app/sheet/Makefile.inc
+include $(srcdir)/lib/app/project/Makefile.inc
 include $(srcdir)/lib/app/http/Makefile.inc
 include $(srcdir)/lib/app/daemon/Makefile.inc
 include $(srcdir)/lib/app/peer/Makefile.inc

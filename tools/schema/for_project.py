@@ -49,7 +49,7 @@ def row(field: Field) -> str:
         name=string(field.name),
         location=string(("limits." if field.table == "limits" else "") + field.name),
         option=string(option.name.removeprefix("--") if option else ""),
-        type=f"CLIENT_FIELD_{type_of(field)}",
+        type=f"JSL_PROJECT_{type_of(field)}",
         min=field.min,
         max=field.max,
         words=words and f"(const char *const[]){{{words}NULL}}",

@@ -41,12 +41,13 @@ lib/app/logs         | base text store/model disk                  | libc event 
 lib/app/transfer/core | base store/model                           | pure
 lib/app/transfer     | base files disk transfer                    | libc event openssl
 lib/app/sheet        | base text                                   | libc openssl
+lib/app/project      | base text                                   | libc jansson
 lib/app/http         | base text                                   | libc event openssl
 lib/app/daemon       | base text spec protocol files store functions/model http | libc event
 lib/app/peer         | base text spec protocol io files ownership store functions volumes disk logs transfer http daemon | libc event protobuf openssl
 lib/app/gateway/history | base                                     | pure
-lib/app/gateway      | base text spec store functions disk logs transfer sheet http daemon peer gateway | libc event jansson openssl unistring zlib
-lib/app/client       | base text spec store/backup sheet           | libc jansson curl openssl archive zlib zstd
+lib/app/gateway      | base text spec store functions disk logs transfer sheet project http daemon peer gateway | libc event jansson openssl unistring zlib
+lib/app/client       | base text spec store/backup sheet project   | libc jansson curl openssl archive zlib zstd
 bin                  | base daemon peer gateway client             | libc
 examples             |                                             | libc event
 TABLE

@@ -4,6 +4,7 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 %C%_libjsl_client_la_CFLAGS = $(AM_CFLAGS) $(CRYPTO_CFLAGS) $(CURL_CFLAGS) $(JANSSON_CFLAGS) \
 	$(EXPAT_CFLAGS) $(YAML_CFLAGS) $(ZIP_CFLAGS) $(ZLIB_CFLAGS) $(ARCHIVE_CFLAGS)
 %C%_libjsl_client_la_LIBADD = lib/base/libjsl-base.la lib/app/sheet/libjsl-sheet.la \
+	lib/app/project/libjsl-project.la \
 	lib/app/store/backup/libjsl-backup.la $(CRYPTO_LIBS) $(CURL_LIBS) $(JANSSON_LIBS) \
 	$(EXPAT_LIBS) $(YAML_LIBS) $(ZIP_LIBS) $(ZLIB_LIBS) $(ARCHIVE_LIBS)
 %C%_libjsl_client_la_SOURCES = \
@@ -147,11 +148,8 @@ noinst_LTLIBRARIES += %D%/libjsl-client.la
 	%D%/output/transfer.c %D%/output/transfer.h \
 	%D%/output/volume.c %D%/output/volume.h \
 	%D%/project/build_tool.c %D%/project/build_tool.h \
-	%D%/project/fields.c %D%/project/fields.h \
-	%D%/project/file.c %D%/project/file.h \
 	%D%/project/inventory.c %D%/project/inventory.h \
 	%D%/project/modules.c %D%/project/modules.h \
-	%D%/project/other_name.c %D%/project/other_name.h \
 	%D%/project/outputs.c %D%/project/outputs.h \
 	%D%/project/paths.c %D%/project/paths.h \
 	%D%/project/resolve.c %D%/project/resolve.h \

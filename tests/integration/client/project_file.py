@@ -159,6 +159,13 @@ class Paths(InFolder):
         body = sent(uploads=2).json()
         self.assertEqual((len(body["sources"]), len(body["jars"])), (2, 2))
 
+    def test_backslashes_separate_directories_too(self) -> None:
+        jar("t/app/run.jar")
+        project(artifact="t\\app", main_jar=".\\run.jar")
+        self.assertEqual(sent(uploads=1).json()["main_jar"], "run.jar")
+        for path in "t\\..\\..\\A.java", "C:\\A.java", "\\\\host\\A.java":
+            self.assertIn("inside the project", refusal(artifact=path))
+
     def test_an_outdated_jar_gets_a_warning(self) -> None:
         write("src/main/java/A.java")
         jar("t/f.jar")

@@ -18,15 +18,13 @@ static char *accepted_target;
 
 static char *target_of(const json_t *function)
 {
-	return client_format(
-		"%s, which belongs to the %sAPI key %s",
-		client_string(function, "name", ""),
-		json_is_true(json_object_get(function, "key_deleted")) ? "deleted " : "",
-		client_string(function, "key", ""));
+	return client_format("%s %s %d", client_string(function, "name", ""),
+			     client_string(function, "key", ""),
+			     json_is_true(json_object_get(function, "key_deleted")));
 }
 
 /* Only an administrator can replace the function of another owner. */
-static bool warn_of_owner(const struct client *c, const json_t *function)
+static bool is_of_another_owner(const struct client *c, const json_t *function)
 {
 	jsl_autofree char *target = target_of(function);
 	json_auto_t *about = NULL;
@@ -35,53 +33,24 @@ static bool warn_of_owner(const struct client *c, const json_t *function)
 	    (accepted_target != NULL && strcmp(accepted_target, target) == 0))
 		return false;
 	about = client_try_get(c, "/about");
-	if (client_string(json_object_get(about, "key"), "name", NULL) != NULL)
-		return false;
-	client_complain("warning: jsl.json replaces the function %s; the new code can "
-			"read its environment variables",
-			target);
-	return true;
-}
-
-static bool warn_of_access(const json_t *function, const json_t *request)
-{
-	const char *from = client_string(function, "access", "keys");
-	const char *to = client_string(request, "access", from);
-
-	if (strcmp(from, to) == 0 || strcmp(from, "public") == 0 ||
-	    strcmp(to, "owner") == 0)
-		return false;
-	client_complain("warning: jsl.json widens the access to all versions of %s from "
-			"\"%s\" to \"%s\"; a rollback does not undo this",
-			client_string(function, "name", ""), from, to);
-	return true;
-}
-
-static bool warn_of_privacy(const json_t *function, const json_t *request)
-{
-	if (!json_is_true(json_object_get(function, "private")) ||
-	    !json_is_false(json_object_get(request, "private")))
-		return false;
-	client_complain("warning: jsl.json turns off \"private\" for %s, which hides its "
-			"code and test cases from other API keys",
-			client_string(function, "name", ""));
-	return true;
+	return client_string(json_object_get(about, "key"), "name", NULL) == NULL;
 }
 
 bool client_consent_to_project(const struct client *c,
 			       const struct client_resolved *project,
 			       const json_t *function, const json_t *request)
 {
-	bool has_warned = false;
+	const struct jsl_project_deployment d =
+		client_resolved_deployment(project, function);
+	bool has_warned;
 
 	if (function == NULL)
 		return true;
-	if (client_option(project->typed, "owner") == NULL)
-		has_warned |= warn_of_owner(c, function);
-	if (client_option(project->typed, "access") == NULL)
-		has_warned |= warn_of_access(function, request);
-	if (client_option(project->typed, "private") == NULL)
-		has_warned |= warn_of_privacy(function, request);
+	has_warned = client_option(project->typed, "owner") == NULL &&
+		     is_of_another_owner(c, function);
+	if (has_warned)
+		jsl_project_warn_of_owner(&d);
+	has_warned |= jsl_project_warn_of_access(&d, request);
 	if (has_warned && !client_may_continue("Deploy anyway?"))
 		return false;
 	free(accepted_target);

@@ -28,7 +28,6 @@
 #include "app/client/output/changes.h"
 #include "app/client/output/deployment.h"
 #include "app/client/output/snapshot.h"
-#include "app/client/project/other_name.h"
 #include "app/client/project/stale.h"
 #include "base/cleanup.h"
 
@@ -424,13 +423,15 @@ static int replace_version(const struct client *c, const struct client_resolved 
 	json_auto_t *function = NULL, *fields = NULL;
 	int r = get_replaced(c, resolved, path, &function);
 	const struct replacement replacement = {resolved, path, function};
+	const struct jsl_project_deployment deployment =
+		client_resolved_deployment(resolved, function);
 	const char *name = resolved->line.words[1];
 	const json_t *replaced = json_object_get(function, "request");
 
 	if (r != 0)
 		return r;
 	if (resolved->has_other_name)
-		client_other_name_adapt(resolved, function, body->json);
+		jsl_project_adapt(&deployment, body->json);
 	fields = all_fields(body, &resolved->line);
 	if (check_dependencies(body, replaced) != 0)
 		return CLIENT_EXIT_USAGE;

@@ -18,7 +18,7 @@
 #include "app/client/init/detect.h"
 #include "app/client/init/source.h"
 #include "app/client/init/starter.h"
-#include "app/client/project/fields.h"
+#include "app/client/project/resolve.h"
 #include "base/cleanup.h"
 
 #define NAME_BYTES_MAX 64
@@ -185,12 +185,10 @@ static void print_advice(const struct client_plan *p)
 /* The options may have values that deploy would refuse. */
 static bool is_valid(const char *text)
 {
-	struct client_project_file file = {0};
-	int r = client_project_file_parse(&file, (struct jsl_bytes){text, strlen(text)});
+	struct jsl_project_file file = {0};
+	int r = client_project_parse(&file, (struct jsl_bytes){text, strlen(text)});
 
-	if (r == 0)
-		r = client_fields_check(&file);
-	client_project_file_deinit(&file);
+	jsl_project_file_deinit(&file);
 	return r == 0;
 }
 
@@ -212,7 +210,7 @@ static int write_project(const struct client_plan *p, bool force)
 		client_complain("found %s", p->kind);
 	if ((p->needs_starter &&
 	     write_starter(client_string(p->fields, "name", "")) != 0) ||
-	    write_file(CLIENT_PROJECT_FILE, text, force) != 0)
+	    write_file(JSL_PROJECT_FILE, text, force) != 0)
 		return CLIENT_EXIT_USAGE;
 	fputs(text, stdout);
 	if (client_flush() != 0)
@@ -236,9 +234,9 @@ int client_init(const struct client *c, const struct client_line *line)
 	(void)c;
 	if (check_options(line) != 0 || check_words(line) != 0)
 		return CLIENT_EXIT_USAGE;
-	if (!force && lstat(CLIENT_PROJECT_FILE, &st) == 0) {
+	if (!force && lstat(JSL_PROJECT_FILE, &st) == 0) {
 		client_complain(
-			CLIENT_PROJECT_FILE
+			JSL_PROJECT_FILE
 			" already exists; edit it, or replace it with init --force");
 		return CLIENT_EXIT_USAGE;
 	}

@@ -187,7 +187,7 @@ int client_watch(const struct client *c, const struct client_line *line)
 	deploy(&w);
 	/* Saving a file can fix jsl.json, but not the command line. */
 	if (w.outcome == CLIENT_EXIT_USAGE &&
-	    json_object_get(w.seen.files, CLIENT_PROJECT_FILE) == NULL)
+	    json_object_get(w.seen.files, JSL_PROJECT_FILE) == NULL)
 		return w.outcome;
 	client_complain("watching for changes; press Ctrl-C to stop");
 	while (r == 0) {

@@ -111,7 +111,7 @@ struct client_snapshot client_snapshot_take(const struct client_line *typed)
 
 	client_mute_complaints(true);
 	if (typed->n_words == 1)
-		add_path(s.files, CLIENT_PROJECT_FILE);
+		add_path(s.files, JSL_PROJECT_FILE);
 	if (client_resolve_deploy(&resolved, typed) == 0)
 		add_line(&s, &resolved.line);
 	else

@@ -23,12 +23,12 @@
 #include "app/client/init/starter.h"
 #include "app/client/input/directives.h"
 #include "app/client/project/build_tool.h"
-#include "app/client/project/file.h"
+#include "app/project/file.h"
 #include "app/client/project/outputs.h"
 #include "app/client/project/stale.h"
 #include "base/cleanup.h"
 
-#define NO_CODE CLIENT_PROJECT_FILE " README* LICENSE* COPYING"
+#define NO_CODE JSL_PROJECT_FILE " README* LICENSE* COPYING"
 #define DATABASES                                                             \
 	"postgresql mysql-connector-* mariadb-java-client mssql-jdbc ojdbc* " \
 	"*-postgresql *-mysql *-mariadb *mongodb* *-redis* jedis"

@@ -12,59 +12,20 @@
 #include "app/client/input/archive.h"
 #include "app/client/input/manifest.h"
 #include "app/client/input/zip_writer.h"
+#include "app/project/paths.h"
 #include "base/cleanup.h"
 
 /* ---- --main-jar and --class-path ---- */
 
-/* @path as the API wants it (given), or NULL after an error message. */
-static json_t *inner_path(const char *option, const char *path)
+static int simplify_layout(json_t *request)
 {
-	jsl_autofree char *name = client_class_path_resolve("", path);
+	struct jsl_project_outside outside;
 
-	if (name != NULL)
-		return json_string(name[0] != '\0' ? name : ".");
-	client_complain("--%s %s: must be a relative path inside the application's "
-			"directory or zip",
-			option, path);
-	return NULL;
-}
-
-/* Splits @paths as `java -cp` does on Unix or Windows, and skips those in @seen. */
-static int add_class_path(json_t *list, json_t *seen, const char *paths)
-{
-	jsl_autofree char *copy = client_format("%s", paths);
-	char *rest = copy;
-	const char *path;
-
-	while ((path = strsep(&rest, ":;")) != NULL) {
-		json_auto_t *name = inner_path("class-path", path);
-
-		if (name == NULL)
-			return CLIENT_EXIT_USAGE;
-		if (json_object_get(seen, json_string_value(name)) == NULL)
-			json_array_append(list, name);
-		json_object_set(seen, json_string_value(name), name);
-	}
-	return 0;
-}
-
-static int normalize_paths(json_t *request)
-{
-	const char *main_jar = client_string(request, "main_jar", NULL);
-	const json_t *given = json_object_get(request, "class_path");
-	json_auto_t *list = json_array();
-	json_auto_t *seen = json_object();
-	int r = 0;
-
-	for (size_t i = 0; r == 0 && json_is_string(json_array_get(given, i)); i++)
-		r = add_class_path(list, seen,
-				   json_string_value(json_array_get(given, i)));
-	if (r == 0 && given != NULL)
-		r = json_object_set(request, "class_path", list);
-	if (r == 0 && main_jar != NULL)
-		r = json_object_set_new(request, "main_jar",
-					inner_path("main-jar", main_jar));
-	return r == 0 ? 0 : CLIENT_EXIT_USAGE;
+	if (jsl_project_layout_simplify(request, &outside))
+		return 0;
+	client_complain("--%s %s: " JSL_PROJECT_LAYOUT_RULE,
+			client_option_of_field(outside.field), outside.path);
+	return CLIENT_EXIT_USAGE;
 }
 
 void client_archive_keep_layout(struct client_line *line, const char *path)
@@ -204,7 +165,7 @@ int client_archive_attach(struct client_archive *a, const struct client_project 
 	bool names_libraries =
 		client_names_layout(line) || json_array_size(project->jars) > 1;
 
-	if (normalize_paths(a->request) != 0)
+	if (simplify_layout(a->request) != 0)
 		return CLIENT_EXIT_USAGE;
 	if (!project->has_archive)
 		return 0;

@@ -10,6 +10,7 @@
 #include "app/client/base/print.h"
 #include "app/client/input/manifest.h"
 #include "app/client/input/zip_reader.h"
+#include "app/project/paths.h"
 #include "base/cleanup.h"
 
 #define MAIN_SECTION_MAX (1u << 20) /* bytes */
@@ -119,26 +120,10 @@ void client_manifest_deinit(struct client_manifest *m)
 char *client_class_path_resolve(const char *from, const char *entry)
 {
 	int dir_len = (int)(basename(from) - from);
-	jsl_autofree char *joined = client_format("%.*s%s", dir_len, from, entry);
-	jsl_autofree char *path = client_alloc(strlen(joined) + 1);
-	char *rest = joined;
-	const char *part;
-	size_t len = 0;
+	jsl_autofree char *path = client_format("%.*s%s", dir_len, from, entry);
 
-	if (entry[0] == '/' || strchr(entry, ':') != NULL)
+	if (entry[0] == '/' || strchr(entry, ':') != NULL ||
+	    !jsl_project_path_simplify(path))
 		return NULL;
-	while ((part = strsep(&rest, "/")) != NULL) {
-		if (strcmp(part, "..") == 0) {
-			const char *slash = memrchr(path, '/', len);
-
-			if (len == 0)
-				return NULL;
-			len = slash != NULL ? (size_t)(slash - path) : 0;
-		} else if (*part != '\0' && strcmp(part, ".") != 0) {
-			len += (size_t)sprintf(path + len, "%s%s", len > 0 ? "/" : "",
-					       part);
-		}
-	}
-	path[len] = '\0';
 	return jsl_steal(&path);
 }

@@ -8,7 +8,7 @@
 #include "app/client/base/json.h"
 #include "app/client/base/print.h"
 #include "app/client/output/changes.h"
-#include "app/client/project/fields.h"
+#include "app/project/fields.h"
 #include "base/cleanup.h"
 
 #define REAL_DIGITS 12
@@ -24,13 +24,13 @@ static bool members_differ(const json_t *a, const json_t *b, const char *name)
 }
 
 /* The value (borrowed) that @function has stored; NULL if it is absent or empty. */
-static const json_t *stored(const json_t *function, const struct client_field *field)
+static const json_t *stored(const json_t *function, const struct jsl_project_field *field)
 {
-	const json_t *value = client_field_value(
+	const json_t *value = jsl_project_field_value(
 		field,
 		field->is_shared ? function : json_object_get(function, "request"));
 
-	if (field->type == CLIENT_FIELD_BOOLEAN)
+	if (field->type == JSL_PROJECT_BOOLEAN)
 		return json_boolean(value != NULL ? json_is_true(value)
 						  : field->is_on_by_default);
 	if (json_is_null(value) || json_is_object(value) ||
@@ -46,13 +46,13 @@ static char *text_of(const json_t *value)
 	return json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(REAL_DIGITS));
 }
 
-static void print_change(const struct client_field *field, const json_t *from,
+static void print_change(const struct jsl_project_field *field, const json_t *from,
 			 const json_t *to)
 {
 	jsl_autofree char *from_text = NULL;
 	jsl_autofree char *to_text = NULL;
 
-	if (client_field_has_paths(field)) {
+	if (jsl_project_field_has_paths(field)) {
 		client_complain("%s: %s", field->location,
 				to != NULL ? "changed" : "removed");
 		return;
@@ -63,10 +63,11 @@ static void print_change(const struct client_field *field, const json_t *from,
 }
 
 /* Removing a shared setting from the file does not, for example, end public access. */
-static void print_if_kept(const struct client_field *field, const json_t *value)
+static void print_if_kept(const struct jsl_project_field *field, const json_t *value)
 {
-	jsl_autofree char *text =
-		client_field_has_paths(field) ? client_format("stored") : text_of(value);
+	jsl_autofree char *text = jsl_project_field_has_paths(field)
+					  ? client_format("stored")
+					  : text_of(value);
 	json_auto_t *usual = field->words != NULL ? json_string(field->words[0]) : NULL;
 
 	/* A volume has no default to return to, and the command volume changes it. */
@@ -82,13 +83,13 @@ static void print_if_kept(const struct client_field *field, const json_t *value)
 
 static void print_initial(const json_t *function, const json_t *request)
 {
-	for (const struct client_field *field = client_fields; field->name != NULL;
-	     field++) {
+	for (const struct jsl_project_field *field = jsl_project_fields;
+	     field->name != NULL; field++) {
 		const json_t *value = stored(function, field);
 		jsl_autofree char *text = NULL;
 
-		if (value == NULL || client_field_has_paths(field) ||
-		    client_field_value(field, request) == NULL)
+		if (value == NULL || jsl_project_field_has_paths(field) ||
+		    jsl_project_field_value(field, request) == NULL)
 			continue;
 		text = text_of(value);
 		client_complain("%s: %s", field->location, text);
@@ -104,15 +105,15 @@ static bool print_settings(const json_t *before, const json_t *after,
 	if (has_changed)
 		client_complain("owner: %s -> %s", client_string(before, "key", "@admin"),
 				client_string(after, "key", "@admin"));
-	for (const struct client_field *field = client_fields; field->name != NULL;
-	     field++) {
+	for (const struct jsl_project_field *field = jsl_project_fields;
+	     field->name != NULL; field++) {
 		const json_t *from = stored(before, field), *to = stored(after, field);
 
 		if (differ(from, to)) {
 			print_change(field, from, to);
 			has_changed = true;
 		} else if (reminds && field->is_shared &&
-			   client_field_value(field, request) == NULL) {
+			   jsl_project_field_value(field, request) == NULL) {
 			print_if_kept(field, to);
 		}
 	}

@@ -13,14 +13,13 @@
 #include "app/client/project/build_tool.h"
 #include "app/client/project/outputs.h"
 #include "app/client/project/paths.h"
+#include "app/project/paths.h"
 #include "base/cleanup.h"
-
-#define WILDCARDS_MAX 4 /* in one path; each multiplies the work of glob() */
 
 /* One path of the file. */
 struct entry {
-	const struct client_project_file *file;
-	const struct client_field *field;
+	const struct jsl_project_file *file;
+	const struct jsl_project_field *field;
 	const char *location, *path;
 };
 
@@ -36,32 +35,16 @@ bool client_path_is_inside(const char *path)
 	       stat(real, &st) == 0 && (S_ISREG(st.st_mode) || S_ISDIR(st.st_mode));
 }
 
-/* Why @path cannot be searched for, or NULL. */
-static const char *refusal_of(const char *path)
-{
-	jsl_autofree char *framed = client_format("/%s/", path);
-	size_t wildcards = 0;
-
-	for (const char *at = path; *at != '\0'; at++)
-		wildcards += *at == '*';
-	if (*path == '/' || strstr(framed, "/../") != NULL)
-		return "must be a relative path inside the project, without \"..\"";
-	if (strchr(path, '\\') != NULL)
-		return "must have / between its directories";
-	if (wildcards > WILDCARDS_MAX || strstr(path, "**") != NULL)
-		return "has too many wildcards; name a directory instead";
-	return NULL;
-}
-
 static int check_inside(const struct entry *e, const char *path)
 {
 	if (client_path_is_inside(path))
 		return 0;
-	return client_project_file_complain(e->file, e->location,
-					    "%s is not a regular file or directory "
-					    "inside the project; if it is a link, "
-					    "replace it with a copy",
-					    path);
+	(void)jsl_project_file_complain(e->file, e->location,
+					"%s is not a regular file or directory "
+					"inside the project; if it is a link, "
+					"replace it with a copy",
+					path);
+	return CLIENT_EXIT_USAGE;
 }
 
 static int check_folder(void *entry, const struct client_folder *f)
@@ -132,17 +115,17 @@ static int check_matches(const struct entry *e, const json_t *matches)
 		client_build_command(e->path, json_array_size(matches) > 1);
 
 	if (json_array_size(matches) == 0 && is_built)
-		return client_project_file_complain(
+		return jsl_project_file_complain(
 			e->file, e->location,
 			"%s is missing; run %s first, or correct \"%s\"", e->path,
 			command, e->field->name);
 	if (json_array_size(matches) == 0)
-		return client_project_file_complain(e->file, e->location,
-						    "%s is missing; correct \"%s\"",
-						    e->path, e->field->name);
+		return jsl_project_file_complain(e->file, e->location,
+						 "%s is missing; correct \"%s\"", e->path,
+						 e->field->name);
 	if (json_array_size(matches) > 1 &&
-	    (is_built || e->field->type == CLIENT_FIELD_PATH))
-		return client_project_file_complain(
+	    (is_built || e->field->type == JSL_PROJECT_PATH))
+		return jsl_project_file_complain(
 			e->file, e->location,
 			"%s matches both %s and %s; run %s, or make \"%s\" more specific",
 			e->path, json_string_value(json_array_get(matches, 0)),
@@ -153,15 +136,9 @@ static int check_matches(const struct entry *e, const json_t *matches)
 
 static int add_matches(json_t *paths, struct entry *e)
 {
-	const char *refusal = refusal_of(e->path);
-	json_auto_t *matches = NULL;
-	int r;
+	json_auto_t *matches = expand(e->path);
+	int r = check_matches(e, matches);
 
-	if (refusal != NULL)
-		return client_project_file_complain(e->file, e->location, "%s %s",
-						    e->path, refusal);
-	matches = expand(e->path);
-	r = check_matches(e, matches);
 	for (size_t i = 0; r == 0 && i < json_array_size(matches); i++)
 		r = check_links(e, json_string_value(json_array_get(matches, i)));
 	json_array_extend(paths, matches);
@@ -170,26 +147,16 @@ static int add_matches(json_t *paths, struct entry *e)
 
 /* ---- fields ---- */
 
-/* Path number @i of @value, which is one path or a list. NULL after the last one. */
-static const char *path_at(const json_t *value, size_t i)
+json_t *client_paths_find(const struct jsl_project_file *f,
+			  const struct jsl_project_field *field)
 {
-	return json_string_value(
-		i == 0 && json_is_string(value) ? value : json_array_get(value, i));
-}
-
-json_t *client_paths_find(const struct client_project_file *f,
-			  const struct client_field *field)
-{
-	const json_t *value = client_field_value(field, f->json);
 	json_auto_t *paths = json_array();
-	const char *path;
+	struct jsl_project_path path;
 
-	for (size_t i = 0; (path = path_at(value, i)) != NULL; i++) {
-		jsl_autofree char *item = client_format("%s[%zu]", field->location, i);
-		struct entry e = {f, field, json_is_array(value) ? item : field->location,
-				  path};
+	for (size_t i = 0; jsl_project_path_at(f, field, i, &path); i++) {
+		struct entry e = {f, field, path.location, path.text};
 
-		if (add_matches(paths, &e) != 0)
+		if (jsl_project_path_check(f, &path) != 0 || add_matches(paths, &e) != 0)
 			return NULL;
 	}
 	return json_incref(paths);

@@ -8,13 +8,14 @@
  * directory, which is the working directory.
  */
 
-#include "app/client/project/fields.h"
+#include "app/client/base/client.h"
+#include "app/project/fields.h"
 
 /** Whether @path is a regular file or a directory inside the project, after all links. */
 bool client_path_is_inside(const char *path);
 
 /** The list (given) of the files that @field names; NULL after an error message. */
-json_t *client_paths_find(const struct client_project_file *f,
-			  const struct client_field *field);
+json_t *client_paths_find(const struct jsl_project_file *f,
+			  const struct jsl_project_field *field);
 
 #endif

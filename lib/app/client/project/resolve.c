@@ -7,7 +7,6 @@
 
 #include "config.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "app/client/base/file.h"
@@ -17,29 +16,41 @@
 #include "base/cleanup.h"
 #include "base/util.h"
 
-#define FILE_MAX   (1u << 20)
-#define QUOTED_MAX 60 /* bytes of a refused value that a gateway repeats */
+#define FILE_MAX (1u << 20)
 
 bool client_in_project(void)
 {
-	return access(CLIENT_PROJECT_FILE, F_OK) == 0;
+	return access(JSL_PROJECT_FILE, F_OK) == 0;
 }
 
-static int read_file(struct client_project_file *f)
+static void print_message(void *arg, const char *text)
+{
+	(void)arg;
+	client_complain("%s", text);
+}
+
+int client_project_parse(struct jsl_project_file *f, struct jsl_bytes text)
+{
+	f->on_message = print_message;
+	if (jsl_project_file_parse(f, text) != 0 || jsl_project_fields_check(f) != 0)
+		return CLIENT_EXIT_USAGE;
+	return 0;
+}
+
+static int read_file(struct jsl_project_file *f)
 {
 	jsl_autofree char *data = NULL;
 	size_t len = 0;
 
-	if (!client_path_is_inside(CLIENT_PROJECT_FILE)) {
-		client_complain(CLIENT_PROJECT_FILE
+	if (!client_path_is_inside(JSL_PROJECT_FILE)) {
+		client_complain(JSL_PROJECT_FILE
 				" must be a regular file inside the project");
 		return CLIENT_EXIT_USAGE;
 	}
-	if (client_input_read(CLIENT_PROJECT_FILE, "a project file", FILE_MAX, &data,
-			      &len) != 0 ||
-	    client_project_file_parse(f, (struct jsl_bytes){data, len}) != 0)
+	if (client_input_read(JSL_PROJECT_FILE, "a project file", FILE_MAX, &data,
+			      &len) != 0)
 		return CLIENT_EXIT_USAGE;
-	return client_fields_check(f);
+	return client_project_parse(f, (struct jsl_bytes){data, len});
 }
 
 static void init(struct client_resolved *r, const struct client_line *typed)
@@ -88,7 +99,7 @@ void client_resolved_deinit(struct client_resolved *r)
 		free(r->argv[i]);
 	free(r->argv);
 	json_decref(r->words);
-	client_project_file_deinit(&r->file);
+	jsl_project_file_deinit(&r->file);
 	client_line_deinit(&r->line);
 }
 
@@ -96,34 +107,26 @@ void client_resolved_deinit(struct client_resolved *r)
 
 /* The value of @field in the file; NULL if there is none, or the command line has one. */
 static json_t *value_in_use(const struct client_resolved *r,
-			    const struct client_field *field)
+			    const struct jsl_project_field *field)
 {
 	if (field->option != NULL && client_option(r->typed, field->option) != NULL)
 		return NULL;
-	return client_field_value(field, r->file.json);
+	return jsl_project_field_value(field, r->file.json);
 }
 
-/* Whether @value means the same as leaving out the option. */
-static bool is_off(const struct client_field *field, const json_t *value)
-{
-	if (json_is_array(value))
-		return json_array_size(value) == 0 && !field->is_shared;
-	return json_is_false(value) && field->is_flag;
-}
-
-static int add_field(struct client_resolved *r, const struct client_field *field)
+static int add_field(struct client_resolved *r, const struct jsl_project_field *field)
 {
 	json_t *value = value_in_use(r, field);
 	json_auto_t *paths = NULL;
 
-	if (value == NULL || is_off(field, value))
+	if (value == NULL || jsl_project_field_is_off(field, value))
 		return 0;
-	if (client_field_has_paths(field)) {
+	if (jsl_project_field_has_paths(field)) {
 		paths = client_paths_find(&r->file, field);
 		if (paths == NULL)
 			return CLIENT_EXIT_USAGE;
-		value = field->type == CLIENT_FIELD_PATH ? json_array_get(paths, 0)
-							 : paths;
+		value = field->type == JSL_PROJECT_PATH ? json_array_get(paths, 0)
+							: paths;
 	}
 	if (field->option != NULL)
 		json_object_set(r->line.options, field->option, value);
@@ -149,67 +152,26 @@ int client_resolve_deploy(struct client_resolved *r, const struct client_line *t
 			"creates");
 	if (begin_words(r) != 0)
 		return CLIENT_EXIT_USAGE;
-	for (const struct client_field *field = client_fields; field->name != NULL;
-	     field++)
+	for (const struct jsl_project_field *field = jsl_project_fields;
+	     field->name != NULL; field++)
 		if (add_field(r, field) != 0)
 			return CLIENT_EXIT_USAGE;
 	end_words(r, typed->n_args == 0 ? json_object_get(r->file.json, "args") : NULL);
 	return 0;
 }
 
-/* ---- later errors ---- */
-
-/* Whether @detail begins with @name as a whole word. */
-static bool begins_with(const char *detail, const char *name)
+struct jsl_project_deployment client_resolved_deployment(const struct client_resolved *r,
+							 const json_t *function)
 {
-	size_t len = strlen(name);
-
-	return strncmp(detail, name, len) == 0 && !isalnum((unsigned char)detail[len]) &&
-	       detail[len] != '_' && detail[len] != '-';
-}
-
-static bool quotes(const char *detail, const char *text)
-{
-	jsl_autofree char *quoted = client_format("'%.*s'", QUOTED_MAX, text);
-
-	return strstr(detail, quoted) != NULL;
-}
-
-/* The location (given) of @field or one of its items if @detail is about it, or NULL. */
-static char *locate(const struct client_field *field, const json_t *value,
-		    const char *detail)
-{
-	jsl_autofree char *option = client_format("--%s", field->option);
-	size_t n = field->type == CLIENT_FIELD_TEXTS ? json_array_size(value) : 0;
-
-	for (size_t i = 0; i < n; i++) {
-		jsl_autofree char *item = client_format("%s[%zu]", field->location, i);
-
-		if (begins_with(detail, item) ||
-		    quotes(detail, json_string_value(json_array_get(value, i))))
-			return jsl_steal(&item);
-	}
-	if (begins_with(detail, field->location) || begins_with(detail, field->name) ||
-	    begins_with(detail, option) || quotes(detail, field->location))
-		return client_format("%s", field->location);
-	return NULL;
+	return (struct jsl_project_deployment){&r->file, r->line.words[1], function,
+					       r->typed->options};
 }
 
 void client_resolved_explain(const struct client_resolved *r, const char *detail)
 {
-	for (const struct client_field *field = client_fields; field->name != NULL;
-	     field++) {
-		const json_t *value = value_in_use(r, field);
-		jsl_autofree char *location = NULL;
+	const struct jsl_project_deployment d = client_resolved_deployment(r, NULL);
 
-		if (value != NULL && field->option != NULL)
-			location = locate(field, value, detail);
-		if (location == NULL)
-			continue;
-		(void)client_project_file_complain(&r->file, location,
-						   "\"%s\" is set here", field->name);
-		return;
-	}
+	jsl_project_explain(&d, detail);
 }
 
 /* ---- other commands ---- */

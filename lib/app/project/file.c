@@ -6,13 +6,15 @@
 
 #include "config.h"
 
+#include <errno.h>
 #include <stdarg.h>
 #include <string.h>
 
-#include "app/client/base/print.h"
-#include "app/client/input/text.h"
-#include "app/client/project/file.h"
+#include "app/project/file.h"
 #include "base/cleanup.h"
+#include "base/format.h"
+#include "text/encoding.h"
+#include "text/line_ends.h"
 
 #define DEPTH_MAX 2 /* of a valid location */
 #define LOCATION_MAX \
@@ -23,6 +25,7 @@ struct scanner {
 	const char *at;
 	int line;
 	json_t *lines;
+	bool lacks_memory;
 };
 
 static void advance(struct scanner *s, size_t len)
@@ -39,7 +42,9 @@ static json_t *take(struct scanner *s)
 	json_error_t end;
 	json_t *value = json_loads(s->at, JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK, &end);
 
-	advance(s, (size_t)end.position);
+	if (value != NULL)
+		advance(s, (size_t)end.position);
+	s->lacks_memory |= value == NULL;
 	return value;
 }
 
@@ -48,8 +53,10 @@ static char *take_name(struct scanner *s, const char *parent, unsigned depth)
 {
 	json_auto_t *name = take(s);
 
-	return client_format("%s%s%s", parent, depth > 0 ? "." : "",
-			     json_string_value(name));
+	if (name == NULL)
+		return NULL;
+	return jsl_format("%s%s%s", parent, depth > 0 ? "." : "",
+			  json_string_value(name));
 }
 
 static void scan_value(struct scanner *s, const char *location, unsigned depth)
@@ -64,11 +71,12 @@ static void scan_value(struct scanner *s, const char *location, unsigned depth)
 	advance(s, 1);
 	for (size_t i = 0; *s->at != '}' && *s->at != ']'; i++) {
 		json_t *line = json_integer(s->line);
-		jsl_autofree char *inner =
-			is_object ? take_name(s, location, depth)
-				  : client_format("%s[%zu]", location, i);
+		jsl_autofree char *inner = is_object ? take_name(s, location, depth)
+						     : jsl_format("%s[%zu]", location, i);
 
-		json_object_set_new(s->lines, inner, line);
+		s->lacks_memory |= json_object_set_new(s->lines, inner, line) != 0;
+		if (inner == NULL || s->lacks_memory)
+			return;
 		scan_value(s, inner, depth + 1);
 	}
 	advance(s, 1);
@@ -96,50 +104,65 @@ static const char *advice_for(const json_error_t *error)
 	return advice[i][1];
 }
 
-/* @text in UTF-8 with the line ends of Unix (given), or NULL if it contains a NUL. */
-static char *normalize(struct jsl_bytes text)
+/* @text in UTF-8 with the line ends of Unix (given), or NULL after a message. */
+static char *normalize(const struct jsl_project_file *f, struct jsl_bytes text)
 {
-	char *decoded = client_decode(&text), *unix_text = NULL;
+	char why[JSL_ENCODING_TEXT_MAX], *unix_text;
+	jsl_autofree char *decoded = NULL;
+	struct jsl_encoding e = {0};
 
-	if (memchr(text.data, '\0', text.len) == NULL)
-		unix_text = client_with_unix_lines(text);
-	free(decoded);
+	(void)jsl_encoding_read(&e, &text, (struct jsl_bytes){.data = ""}, &decoded, why);
+	jsl_encoding_deinit(&e);
+	if (memchr(text.data, '\0', text.len) != NULL) {
+		(void)jsl_project_file_complain(
+			f, "", "the file contains a NUL byte; save it as UTF-8");
+		return NULL;
+	}
+	unix_text = malloc(text.len + 1);
+	if (unix_text != NULL)
+		jsl_copy_with_unix_lines(text, unix_text);
+	else
+		(void)jsl_project_file_complain(f, "", "out of memory");
 	return unix_text;
 }
 
-int client_project_file_parse(struct client_project_file *f, struct jsl_bytes text)
+int jsl_project_file_parse(struct jsl_project_file *f, struct jsl_bytes text)
 {
-	jsl_autofree char *normal = normalize(text);
-	struct scanner s = {.at = normal, .line = 1};
+	jsl_autofree char *normal = NULL;
+	struct scanner s = {.line = 1};
 	json_error_t error;
 
 	s.lines = f->lines = json_pack("{s:i}", "", 1);
+	s.at = normal = normalize(f, text);
 	if (normal == NULL)
-		return client_project_file_complain(
-			f, "", "the file contains a NUL byte; save it as UTF-8");
+		return -EINVAL;
 	f->json = json_loads(normal, JSON_REJECT_DUPLICATES, &error);
 	if (f->json == NULL) {
-		client_complain(CLIENT_PROJECT_FILE ":%d: %s%s", error.line, error.text,
-				advice_for(&error));
-		return CLIENT_EXIT_USAGE;
+		jsl_project_file_say(f, JSL_PROJECT_FILE ":%d: %s%s", error.line,
+				     error.text, advice_for(&error));
+		return -EINVAL;
 	}
 	if (!json_is_object(f->json))
-		return client_project_file_complain(
+		return jsl_project_file_complain(
 			f, "",
 			"the file must be one object with \"name\" and \"artifact\"");
 	advance(&s, 0);
 	scan_value(&s, "", 0);
-	return 0;
+	return s.lacks_memory ? jsl_project_file_complain(f, "", "out of memory") : 0;
 }
 
-void client_project_file_deinit(struct client_project_file *f)
+void jsl_project_file_deinit(struct jsl_project_file *f)
 {
 	json_decref(f->json);
 	json_decref(f->lines);
 }
 
-int client_project_file_complain(const struct client_project_file *f,
-				 const char *location, const char *fmt, ...)
+int jsl_project_file_line(const struct jsl_project_file *f, const char *location)
+{
+	return (int)json_integer_value(json_object_get(f->lines, location));
+}
+
+void jsl_project_file_say(const struct jsl_project_file *f, const char *fmt, ...)
 {
 	char text[MESSAGE_MAX];
 	va_list ap;
@@ -147,8 +170,19 @@ int client_project_file_complain(const struct client_project_file *f,
 	va_start(ap, fmt);
 	(void)vsnprintf(text, sizeof(text), fmt, ap);
 	va_end(ap);
-	client_complain(CLIENT_PROJECT_FILE ":%d: %s",
-			(int)json_integer_value(json_object_get(f->lines, location)),
-			text);
-	return CLIENT_EXIT_USAGE;
+	f->on_message(f->arg, text);
+}
+
+int jsl_project_file_complain(const struct jsl_project_file *f, const char *location,
+			      const char *fmt, ...)
+{
+	char text[MESSAGE_MAX];
+	va_list ap;
+
+	va_start(ap, fmt);
+	(void)vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	jsl_project_file_say(f, JSL_PROJECT_FILE ":%d: %s",
+			     jsl_project_file_line(f, location), text);
+	return -EINVAL;
 }
