@@ -67,6 +67,7 @@ AS_IF([test "x$enable_tests" = xyes], [PKG_CHECK_MODULES([CHECK], [check >= 0.15
 AM_CONDITIONAL([ENABLE_TESTS], [test "x$enable_tests" != xno])
 AM_CONDITIONAL([LACKS_CHECK], [test "x$enable_tests" = "xneed check"])
 
+JSL_ARG_MAVEN_PLUGIN
 JSL_ARG_SYSTEMD
 JSL_ARG_SANITIZE
 JSL_ARG_FUZZ
@@ -82,6 +83,7 @@ AC_MSG_NOTICE([
         compiler:   $CC $CFLAGS
         units:      $with_systemdsystemunitdir
         codemirror: $with_codemirror_dir
+        plugin:     $enable_maven_plugin
         tests:      $enable_tests
         sanitize:   $enable_sanitize
         fuzz:       $enable_fuzz])

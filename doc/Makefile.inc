@@ -16,6 +16,7 @@ dist_docguides_DATA = \
 	%D%/guides/jobs.md \
 	%D%/guides/lambda.md \
 	%D%/guides/macos-windows.md \
+	%D%/guides/maven.md \
 	%D%/guides/passwords.md \
 	%D%/guides/products.md \
 	%D%/guides/projects.md \

@@ -1,5 +1,5 @@
 # The Java agent. Every source in these folders is compiled, so a new file needs no entry here.
-agent_folders = %D%/com %D%/jsl
+agent_folders = %D%/com %D%/jsl/agent
 # The types of JUnit that the agent uses. javac reads them, but they stay out of the jar.
 agent_stubs = %D%/stubs
 # Tests look for the jar beside jsl-box, also in the build trees of earlier releases.
@@ -23,3 +23,26 @@ $(agent_jar): $(agent_inputs)
 		-d $@.classes $(agent_sources) && \
 	$(JAR) --create --file $@ --no-manifest --no-compress -C $@.classes . && \
 	rm -rf $@.classes
+
+# The Maven plugin, which the gateway embeds as a repository. javac adds the agent's classes for JSON.
+plugin_sources = $(sort $(shell find $(srcdir)/%D%/jsl/plugin -name '*.java'))
+plugin_inputs = $(shell find $(addprefix $(srcdir)/%D%/,jsl/plugin jsl/agent/json plugin))
+plugin_repository = proto/maven
+
+EXTRA_DIST += %D%/jsl/plugin %D%/plugin
+CLEANFILES += $(plugin_repository).stamp
+
+$(plugin_repository).stamp: $(plugin_inputs) config.status
+	$(AM_V_GEN)rm -rf $@.classes $(plugin_repository) && $(MKDIR_P) $@.classes $(plugin_repository)
+if ENABLE_MAVEN_PLUGIN
+	$(AM_V_at)$(JAVAC) --release 11 -Xlint:all,-path,-classfile -Werror -encoding UTF-8 -proc:none \
+		--class-path $(MAVEN_CLASS_PATH) --source-path $(srcdir)/%D% \
+		-d $@.classes $(plugin_sources) && \
+	$(PYTHON) -B $(srcdir)/%D%/plugin/repository.py $(VERSION) $@.classes $(plugin_repository)
+endif
+	$(AM_V_at)rm -rf $@.classes && touch $@
+
+clean-plugin:
+	rm -rf $(plugin_repository)
+clean-local: clean-plugin
+.PHONY: clean-plugin

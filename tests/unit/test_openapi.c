@@ -16,6 +16,7 @@
 #include "app/gateway/functions/command.h"
 #include "app/gateway/functions/function_logs.h"
 #include "app/gateway/functions/instances.h"
+#include "app/gateway/functions/project.h"
 #include "app/gateway/parse/fields.h"
 #include "app/gateway/routes.h"
 #include "app/gateway/volumes/archives.h"
@@ -100,11 +101,12 @@ static enum jsl_http_access access_of(const json_t *op)
 	return json_array_size(ways) > 0 ? JSL_HTTP_ADMINS : JSL_HTTP_PUBLIC;
 }
 
-/* The page is no operation, and neither is the refusal of the rest of Lambda's API. */
+/* Fixed files are no operations, and neither is the refusal of the rest of Lambda's API.
+ */
 static bool is_operation(const char *path)
 {
 	return strcmp(path, "/") != 0 && strncmp(path, "/ui", 3) != 0 &&
-	       strchr(path, '#') == NULL;
+	       strcmp(path, "/maven*") != 0 && strchr(path, '#') == NULL;
 }
 
 /* Returns the number of operations that it has checked. */
@@ -376,6 +378,7 @@ START_TEST(has_the_queries)
 	check_query(jsl_fields_query, operation("get", "/jobs"));
 	check_query(jsl_fields_cancel, operation("post", "/jobs/cancel"));
 	check_query(jsl_fields_logs, operation("get", "/functions/{name}/logs"));
+	check_query(jsl_fields_project, operation("post", "/project"));
 	check_query(jsl_fields_threads, operation("get", "/functions/{name}/threads"));
 	check_query(jsl_fields_heap_dump,
 		    operation("post", "/functions/{name}/heap-dump"));

@@ -32,6 +32,9 @@ lambda   | aws.logging aws json protocol files handler call http
 server   | jvm protocol program handler call http
 function | aws jvm protocol inspect error files handler call http lambda server
 agent    | jvm protocol inspect error files program handler compiler junit server function
+
+plugin       | json
+plugin.maven | plugin
 TABLE
 
 # Exceptions: a package, a class of a higher layer that it uses, and the reason.

@@ -4,6 +4,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 %C%_libjsl_gateway_la_CFLAGS = $(AM_CFLAGS) $(EVENT_CFLAGS) $(JANSSON_CFLAGS) $(CRYPTO_CFLAGS) \
 	$(PROTOBUF_C_CFLAGS) $(ZLIB_CFLAGS) -DJSL_CODEMIRROR_DIR='"$(codemirrordir)"'
 %C%_libjsl_gateway_la_LIBADD = lib/app/daemon/libjsl-daemon.la lib/app/sheet/libjsl-sheet.la \
+	lib/app/project/libjsl-project.la \
 	lib/app/store/backup/libjsl-backup.la $(JANSSON_LIBS) $(UNISTRING_LIBS) $(ZLIB_LIBS)
 %C%_libjsl_gateway_la_SOURCES = \
 	%D%/dev.c %D%/dev.h \
@@ -61,6 +62,7 @@ noinst_LTLIBRARIES += %D%/libjsl-gateway.la
 	%D%/functions/log_merge.c %D%/functions/log_merge.h \
 	%D%/functions/named_function.c %D%/functions/named_function.h \
 	%D%/functions/password.c %D%/functions/password.h \
+	%D%/functions/project.c %D%/functions/project.h \
 	%D%/functions/release.c %D%/functions/release.h \
 	%D%/functions/results.c %D%/functions/results.h \
 	%D%/functions/scheduled_runs.c %D%/functions/scheduled_runs.h \
@@ -140,6 +142,6 @@ EXTRA_DIST += %D%/embed.sh %D%/openapi.in.json $(page_files)
 
 proto/openapi.json: %D%/openapi.in.json
 %D%/page_files.c: %D%/embed.sh proto/openapi.json proto/jsl.schema.json proto/fields.js \
-		$(page_files) $(wildcard $(page_folder)/. $(page_folder)/*/.)
+		proto/maven.stamp $(page_files) $(wildcard $(page_folder)/. $(page_folder)/*/.)
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
 		$(SHELL) $(srcdir)/%D%/embed.sh $(page_folder) proto >$@.tmp && mv $@.tmp $@

@@ -1,10 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # usage: embed.sh PAGE GENERATED
-# Prints the C source of jsl_page_files (page.h), with the folder PAGE, and with the schemas and
-# fields.js of the folder GENERATED. The page's markup and style become one file each, and each
-# script stays a file of its own. The output depends only on the names and contents of the files, so
-# the build is reproducible.
+# Prints the C source of jsl_page_files (page.h), with the folder PAGE, and with the schemas,
+# fields.js and the Maven repository of the folder GENERATED. The page's markup and style become one
+# file each, and each script stays a file of its own. The output depends only on the names and
+# contents of the files, so the build is reproducible.
 set -eu
 export LC_ALL=C
 tmp=$(mktemp -d)
@@ -79,6 +79,14 @@ for file in *.js */*.js; do
 done
 for file in *.svg; do
 	entry "/ui/$file" image/svg+xml "$file"
+done
+for file in $(cd "$generated" && find maven -type f | sort); do
+	case $file in
+	*.jar) type=application/java-archive ;;
+	*.pom | *.xml) type=application/xml ;;
+	*) type=text/plain ;;
+	esac
+	entry "/$file" $type "$generated/$file"
 done
 echo '};'
 echo 'const size_t jsl_page_files_count = JSL_COUNT(jsl_page_files);'

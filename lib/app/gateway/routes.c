@@ -33,6 +33,7 @@
 #include "app/gateway/functions/functions.h"
 #include "app/gateway/functions/instances.h"
 #include "app/gateway/functions/password.h"
+#include "app/gateway/functions/project.h"
 #include "app/gateway/functions/release.h"
 #include "app/gateway/functions/results.h"
 #include "app/gateway/invoke/access.h"
@@ -114,6 +115,9 @@ const struct jsl_route jsl_routes[] = {
 	{JSL_HTTP_PUT, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_put_alias},
 	{JSL_HTTP_GET, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_alias},
 	{JSL_HTTP_DELETE, ALIASES "/{alias}", JSL_HTTP_KEYS, .api = jsl_api_delete_alias},
+	{JSL_HTTP_GET, "/instances", JSL_HTTP_KEYS, .api = jsl_api_instance_counts},
+	{JSL_HTTP_POST, "/project", JSL_HTTP_KEYS, .api = jsl_api_project,
+	 .needs_deployer = true},
 	{JSL_HTTP_GET, "/volumes", JSL_HTTP_KEYS, .api = jsl_api_volumes},
 	{JSL_HTTP_GET, "/volumes/{name}", JSL_HTTP_KEYS, .api = jsl_api_volume},
 	{JSL_HTTP_PATCH, "/volumes/{name}", JSL_HTTP_KEYS, .api = jsl_api_resize_volume},
@@ -209,6 +213,7 @@ const struct jsl_route jsl_routes[] = {
 	/* Each path of Lambda's API begins with a date. */
 	{JSL_HTTP_ANY, "/####-##-##*", JSL_HTTP_KEYS, .dialect = &jsl_dialect_aws,
 	 .gate = jsl_aws_gate_others},
+	{JSL_HTTP_GET, "/maven*", JSL_HTTP_PUBLIC, .fn = jsl_page_serve_plugin},
 	{JSL_HTTP_GET, "/", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 	{JSL_HTTP_GET, "/ui.css", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},
 	{JSL_HTTP_GET, "/ui.js", JSL_HTTP_PUBLIC, .fn = jsl_page_serve},

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * The counts of functions in GET /functions/NAME and GET /metrics. The gateway has
- * counted its own calls. It asks the workers for their instances before it answers.
+ * The counts of functions in GET /functions/NAME, /instances and /metrics. The gateway
+ * has counted its own calls. It asks the workers for their instances before it answers.
  */
 
 #include "config.h"
 
 #include <string.h>
 
+#include "app/gateway/core/auth.h"
 #include "app/gateway/functions/function_counts.h"
+#include "app/gateway/functions/named_function.h"
 #include "app/gateway/functions/worker_query.h"
 #include "app/gateway/invoke/access.h"
 #include "app/gateway/render/json.h"
@@ -98,6 +100,71 @@ void jsl_function_counts_respond(struct jsl_exchange *x, json_t *function)
 	p->query = ask(x->gateway, x->req, e, show_function, x);
 	if (p->query == NULL)
 		jsl_exchange_unavailable(x, "out of memory");
+}
+
+/* ---- all functions of a client ---- */
+
+static void add_to(json_t **sums, const char *name, uint64_t amount)
+{
+	uint64_t before = (uint64_t)json_integer_value(json_object_get(*sums, name));
+
+	jsl_json_set(sums, name, jsl_json_integer(before + amount));
+}
+
+static void add_count(json_t **functions, const Functions__Count *count)
+{
+	json_t *sums = json_incref(json_object_get(*functions, count->name));
+
+	if (sums == NULL)
+		sums = json_object();
+	add_to(&sums, "instances", count->instances);
+	add_to(&sums, "starting", count->starting);
+	add_to(&sums, "sleeping", count->sleeping);
+	add_to(&sums, "memory_mb", count->memory_bytes >> 20);
+	jsl_json_set(functions, count->name, sums);
+}
+
+static void show_instance_counts(void *arg)
+{
+	struct jsl_exchange *x = arg;
+	const struct jsl_worker_query *query = jsl_worker_query_of(x);
+	json_t *functions = json_object();
+
+	for (size_t i = 0; i < query->n; i++) {
+		const Functions__Counts *counts = query->replies[i].message;
+
+		for (size_t k = 0; k < counts->n_of; k++) {
+			const Functions__Count *count = counts->of[k];
+			const Store__Endpoint *e =
+				jsl_access_find(x->gateway, count->name, NULL);
+
+			if (e != NULL && e->owner == count->owner &&
+			    jsl_named_function_is_own(x, e) &&
+			    count->instances + count->sleeping > 0)
+				add_count(&functions, count);
+		}
+	}
+	jsl_exchange_respond(x, 200,
+			     json_pack("{s:o,s:o}", "functions", functions, "unreachable",
+				       jsl_json_integer(query->missing)));
+}
+
+void jsl_api_instance_counts(struct jsl_exchange *x, struct jsl_reader *r)
+{
+	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
+	Functions__CountsQuery q = FUNCTIONS__COUNTS_QUERY__INIT;
+	const struct jsl_worker_query_opts opts = {
+		.kind = JSL_MESSAGE_COUNTS,
+		.query = &q.base,
+		.reply_type = &functions__counts__descriptor,
+		.done = show_instance_counts,
+		.arg = x,
+	};
+
+	if (key != NULL)
+		JSL_STORE_SET(&q, owner, key->number);
+	if (!jsl_worker_query_attach(x, &opts))
+		jsl_reader_refuse(r, 503, "out of memory");
 }
 
 /* ---- metrics ---- */

@@ -12,4 +12,7 @@ void jsl_function_counts_respond(struct jsl_exchange *x, json_t *function);
 /** The handler of GET /metrics; @arg: the gateway. */
 void jsl_api_metrics(void *arg, struct jsl_http_req *req);
 
+/** GET /instances */
+void jsl_api_instance_counts(struct jsl_exchange *x, struct jsl_reader *r);
+
 #endif

@@ -127,40 +127,49 @@ static void add_warnings(const struct jsl_gateway *g, json_t **o,
 		jsl_json_set(o, "warnings", json_incref(warnings));
 }
 
+/* The description in a list. */
+static json_t *summarize(const struct jsl_gateway *g, const Store__FunctionView *view)
+{
+	const char *name = view->version->name, *domain = g->functions_domain;
+	bool has_host = domain != NULL &&
+			jsl_http_is_label((struct jsl_bytes){name, strlen(name)});
+	json_t *o = jsl_render_function(view);
+
+	jsl_json_set(&o, "path", json_sprintf("/fn/%s/", name));
+	jsl_json_set(&o, "host",
+		     has_host ? json_sprintf("%s.%s", name, domain) : json_null());
+	if (view->endpoint != NULL && view->endpoint->application != NULL &&
+	    g->applications.enabled)
+		jsl_json_set(&o, "application", json_true());
+	return o;
+}
+
 json_t *jsl_function_describe(const struct jsl_exchange *x,
 			      const Store__FunctionView *view)
 {
-	const char *domain = x->gateway->functions_domain;
-	bool has_host = domain != NULL &&
-			jsl_http_is_label((struct jsl_bytes){x->name, strlen(x->name)});
-	json_t *o = jsl_render_function(view);
+	json_t *o = summarize(x->gateway, view);
 
-	jsl_json_set(&o, "path", json_sprintf("/fn/%s/", x->name));
-	jsl_json_set(&o, "host",
-		     has_host ? json_sprintf("%s.%s", x->name, domain) : json_null());
 	jsl_render_grants(&o, view);
-	if (view->endpoint != NULL && view->endpoint->application != NULL &&
-	    x->gateway->applications.enabled)
-		jsl_json_set(&o, "application", json_true());
 	add_warnings(x->gateway, &o, view);
 	return o;
 }
 
-static json_t *all_of(const Store__RpcReply *reply,
-		      json_t *(*render)(const Store__FunctionView *view))
+static json_t *versions_of(const Store__RpcReply *reply)
 {
 	json_t *array = json_array();
 
 	for (size_t i = 0; i < reply->n_functions; i++)
-		jsl_json_append(&array, render(reply->functions[i]));
+		jsl_json_append(&array, jsl_render_version(reply->functions[i]));
 	return array;
 }
 
 static void show_all(struct jsl_exchange *x, const Store__RpcReply *reply)
 {
-	jsl_exchange_respond(
-		x, 200,
-		json_pack("{s:o}", "functions", all_of(reply, jsl_render_function)));
+	json_t *array = json_array();
+
+	for (size_t i = 0; i < reply->n_functions; i++)
+		jsl_json_append(&array, summarize(x->gateway, reply->functions[i]));
+	jsl_exchange_respond(x, 200, json_pack("{s:o}", "functions", array));
 }
 
 void jsl_api_functions(struct jsl_exchange *x, struct jsl_reader *r)
@@ -210,7 +219,7 @@ static void show_one(struct jsl_exchange *x, const Store__RpcReply *reply)
 		if (reply->samples->junit)
 			jsl_json_set(&o, "junit", json_true());
 	}
-	jsl_json_set(&o, "versions", all_of(reply, jsl_render_version));
+	jsl_json_set(&o, "versions", versions_of(reply));
 	/* Only the owner and administrators get the request. */
 	if (!reply->has_request) {
 		jsl_exchange_respond(x, 200, o);

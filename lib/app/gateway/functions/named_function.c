@@ -70,18 +70,24 @@ static void refuse_unknown(struct jsl_exchange *x, const char *what)
 	}
 }
 
+bool jsl_named_function_is_own(const struct jsl_exchange *x, const Store__Endpoint *e)
+{
+	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
+
+	return jsl_http_key(x->req) == NULL || (key != NULL && key->number == e->owner);
+}
+
 const Store__Endpoint *jsl_named_function_for_owner(struct jsl_exchange *x,
 						    struct jsl_reader *r,
 						    const char *verb, const char *what)
 {
-	const Store__ApiKey *key = jsl_auth_key(x->gateway, x->req);
 	const Store__Endpoint *e = jsl_access_find(x->gateway, x->name, &x->qualifier);
 
 	if (e == NULL) {
 		refuse_unknown(x, what);
 		return NULL;
 	}
-	if (jsl_http_key(x->req) != NULL && (key == NULL || key->number != e->owner)) {
+	if (!jsl_named_function_is_own(x, e)) {
 		jsl_reader_refuse(r, 403, "only the owner of a function may %s its %s",
 				  verb, what);
 		return NULL;

@@ -20,6 +20,9 @@ void jsl_named_function_fetch(struct jsl_exchange *x, jsl_exchange_fn fn);
 const Store__FunctionView *jsl_named_function_view(const struct jsl_exchange *x,
 						   const Store__RpcReply *reply);
 
+/** Whether the client of @x is the owner of @e or an administrator. */
+bool jsl_named_function_is_own(const struct jsl_exchange *x, const Store__Endpoint *e);
+
 /**
  * That version in the catalog (borrowed), if the client is its owner or an administrator.
  * Otherwise this refuses to @verb the function's @what, may end @x, and returns NULL.

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Serves the files of the web page, its editor, and the schemas. A browser revalidates
- * the page at each use, so it gets the new one right after an upgrade. The path of a
- * request is only compared with known paths, and never reaches the file system.
+ * Serves the web page, its editor, the schemas and the Maven plugin. A browser
+ * revalidates the page at each use, so it gets the new one right after an upgrade. The
+ * path of a request is only compared with known paths, and never reaches the file system.
  */
 
 #include "config.h"
@@ -101,6 +101,17 @@ void jsl_page_serve(void *arg, struct jsl_http_req *req)
 	jsl_http_set(req, "Content-Security-Policy", policy);
 	jsl_http_set(req, "Referrer-Policy", "no-referrer");
 	jsl_asset_send(asset, req);
+}
+
+void jsl_page_serve_plugin(void *arg, struct jsl_http_req *req)
+{
+	const struct jsl_page_file *file = find_file(jsl_http_path(req));
+
+	(void)arg;
+	if (file != NULL)
+		jsl_http_reply(req, 200, file->type, file->data, file->len);
+	else
+		jsl_http_reply_text(req, 404, jsl_http_phrase(404));
 }
 
 static void send_schema(struct jsl_exchange *x, const char *path)

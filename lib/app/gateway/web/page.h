@@ -4,7 +4,7 @@
 
 /*
  * The web page, and the files that embed.sh builds into the program: those of the page,
- * and the schemas.
+ * the schemas and the Maven plugin.
  */
 
 #include "app/http/http.h"
@@ -30,6 +30,9 @@ void jsl_page_free(struct jsl_page *page);
 
 /** The handler of all routes of the page; @arg: the gateway. */
 void jsl_page_serve(void *arg, struct jsl_http_req *req);
+
+/** GET /maven/..., a repository with the Maven plugin if the build has made one. */
+void jsl_page_serve_plugin(void *arg, struct jsl_http_req *req);
 
 /** GET /jsl.schema.json */
 void jsl_api_project_schema(struct jsl_exchange *x, struct jsl_reader *r);
