@@ -107,6 +107,7 @@ bench-watch:
 
 bench-console: all
 	@$(test_env) $(srcdir)/tests/integration/page/startup.sh $(BENCH_ARGS)
+	@$(test_env) $(srcdir)/tests/integration/page/long_list.sh $(BENCH_ARGS)
 
 clean-local: clean-bench
 clean-bench:

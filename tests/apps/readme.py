@@ -5,7 +5,7 @@
 """usage: readme.py [PICTURE]
 
 Runs the example of the README as it is written, against jsl-gateway --dev. With PICTURE, Chromium
-then saves the server's page of the web console.
+then saves the web console's list, with this server and Spring Boot.
 """
 
 import os
@@ -13,7 +13,6 @@ import re
 import shutil
 import subprocess
 import sys
-import time
 
 import maven
 from fixture import BIN, SOURCE, Cluster, DevCluster, expect, wait_for
@@ -25,16 +24,19 @@ README, PRODUCTS = SOURCE / "README", APPS / "products"
 
 def take_picture(cluster: Cluster, path: str) -> None:
     api = cluster.gateway.client
-    for calls in 100, 400, 250:  # to fill the graphs
-        for _ in range(calls):
-            api.ok("GET", "/fn/fuseki/books")
-            time.sleep(15 / calls)
-        wait_for("the sleep",
-                 lambda: "sleeping" in api.ok("GET", "/functions/fuseki/instances").text)
+    notes = maven.package(SOURCE / "examples/spring-boot") / "target/notes.jar"
+    archive = api.expect(201, "POST", "/files", notes.read_bytes())["sha256"]
+    api.ok("PUT", "/functions/notes",
+           {"archive": archive, "server": True, "access": "public", "volume": "data"})
+    api.ok("PUT", "/functions/notes/password", {"password": "for the picture"})
+    api.ok("POST", "/functions/notes/clone", {"name": "notes-staging"})
+    for name in "fuseki", "notes":
+        api.ok("POST", f"/volumes/{name}/snapshots", {})
+    wait_for("the sleep", lambda: "sleeping" in api.ok("GET", "/functions/fuseki/instances").text)
     subprocess.run(["chromium", "--headless", "--no-sandbox", "--hide-scrollbars",
-                    f"--user-data-dir={cluster.dir}/chromium", "--window-size=1280,650",
+                    f"--user-data-dir={cluster.dir}/chromium", "--window-size=1280,400",
                     "--virtual-time-budget=3000", f"--screenshot={path}",
-                    f"{api.url()}/#functions/fuseki"], check=True, timeout=COMMAND_TIMEOUT_S)
+                    api.url("/")], check=True, timeout=COMMAND_TIMEOUT_S)
 
 
 def main() -> None:
@@ -42,6 +44,8 @@ def main() -> None:
     expect(re.search(rf"{artifact}</artifactId>\s*<version>{version}<",
                      (PRODUCTS / "pom.xml").read_text()), "the README names an untested version")
     jar = maven.package(PRODUCTS) / f"target/{artifact}.jar"
+    if sys.argv[1:]:
+        maven.package(SOURCE / "examples/spring-boot")  # while there is a network
     isolate_network()
     with DevCluster() as cluster:
         cluster.gateway.http_host, cluster.gateway.http_port = LOOPBACK, 8888

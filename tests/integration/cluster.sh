@@ -88,13 +88,14 @@ start() { spawn "$@"; }
 
 # peer_start I: a new data directory gets the run's class archives, if there are any.
 peer_start() {
-	local prefix=()
+	# Only one of the peers that share a data directory has volumes.
+	local prefix=() data=$dir/data${OWN_DATA:+-$1}
 	if [ -n "${JSL_TEST_ARCHIVES:-}" ] && [ -z "${JSL_AGENT_JAR:-}" ]; then
 		prefix=(env "JSL_AGENT_JAR=$JSL_TEST_ARCHIVES/jsl-agent.jar")
-		[ -e "$dir/data" ] || { mkdir -m 751 "$dir/data" && cp -al "$JSL_TEST_ARCHIVES/archive" "$dir/data"; }
+		[ -e "$data" ] || { mkdir -m 751 "$data" && cp -al "$JSL_TEST_ARCHIVES/archive" "$data"; }
 	fi
 	start "peer-$1" "${prefix[@]}" "$JSL_BIN/jsl-peer" --config "$conf" --id "$1" \
-		--data-dir "$dir/data" --log-dir "$dir/log"
+		--data-dir "$data" --log-dir "$dir/log"
 }
 
 gateway_start() {

@@ -3,17 +3,26 @@
 
 import json
 
+import for_project
 from c_text import NOTICE
 from table import Field, Tables
 
 EXPORTS = {"REQUEST_FIELDS": "request", "LIMIT_FIELDS": "limits", "KEY_FIELDS": "key"}
 
 
+def is_setting(field: Field) -> bool:
+    """Returns true if a jsl.json can have the field, and its value is no path."""
+    return (field.table != "key" and bool(for_project.select([field]))
+            and for_project.type_of(field) not in ("PATH", "PATHS", "OBJECT"))
+
+
 def row(field: Field) -> str:
     names = ["name", "type", "scope"]
-    if field.title:
+    if field.title or is_setting(field):
         names += ["title", "help", "min", "max", "default", "zero", "words", "hosting"]
     values = {name: getattr(field, name) for name in names if getattr(field, name)}
+    if is_setting(field):
+        values["setting"] = True
     return f"\t{json.dumps(values)},\n"
 
 

@@ -93,7 +93,7 @@ class Field:
     # Interfaces.
     header: str = ""
     option: Option | None = None
-    title: str = ""  # gives the field a control in the web console
+    title: str = ""  # the label of its control in the web console
 
     def __post_init__(self) -> None:
         self.member = self.member or self.name

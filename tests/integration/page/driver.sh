@@ -9,10 +9,12 @@ folder=$(dirname "${BASH_SOURCE[0]}")
 page_cluster() {
 	local id peers=${PEERS:-3}
 	cluster_init "$peers" 'runner { slots = 1 output-kb = 16384 wall-ms = 600000 cpu-ms = 600000 }'
+	cluster_secret
 	cluster_second_gateway
 	token=$(printf '%032d' $$)
 	(umask 077 && echo "$token" >"$dir/token")
-	sed -i "/^gateway 101/s|}|token-file = \"$dir/token\" }|" "$conf"
+	sed -i "/^gateway 101/s|}|token-file = \"$dir/token\" change-voters = yes }|" "$conf"
+	sed -i "/^peer /s|}|token-file = \"$dir/token\" }|" "$conf" # for invitations
 	sed -i '/^gateway /s|}$|functions-domain = "fn.localhost" }|' "$conf"
 	for ((id = 1; id <= peers; id++)); do peer_start $id; done
 	gateway_start

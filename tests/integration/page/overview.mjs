@@ -87,7 +87,7 @@ await test("an application that cannot start shows its problem and the cause", a
 });
 
 await test("a background service offers no calls, and stays one through changes", async () => {
-	const page = await open(OPEN_URL);
+	const page = await open(`${OPEN_URL}/#run`);
 	await setSource(page, CONSUMER);
 	await page.click("#deploy");
 	await control(page, "Name").fill("consumer");
@@ -95,7 +95,7 @@ await test("a background service offers no calls, and stays one through changes"
 	await submit(page);
 	await sees(page, "#fn-state", "Running");
 	await sees(page, "#fn-tail", "consuming");
-	assert.deepEqual(await shownNames(page, "#fn-tabs a"), ["Overview", "Log", "Instances", "Versions", "Settings"]);
+	assert.deepEqual(await shownNames(page, "#fn-tabs a"), ["Overview", "Log", "Instances", "Volume", "Command", "Versions", "Settings"]);
 	assert.deepEqual(await shownNames(page, "#fn-page :is(dt, #fn-open, .chart)"), ["Memory"]);
 	await audit(page);
 	await link(page, "Settings").click();

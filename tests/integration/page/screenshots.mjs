@@ -87,6 +87,11 @@ async function shootApplication(page) {
 	while (await page.getByText("Recording for").isVisible()) await (await fetch(`${OPEN_URL}/fn/wiki/`)).text();
 	await shoot(page, "profile");
 	await shootAt(page, "functions/wiki", "#fn-tail", "GET /");
+	await shootAt(page, "functions/wiki/volume", "#fn-files", "empty");
+	await shootAt(page, "functions/wiki/command", "#fn-command", "Run");
+	await press(page, "Deploy a jar…");
+	await shoot(page, "deploy-jar");
+	await page.keyboard.press("Escape");
 }
 
 async function shootDialogs(page) {
@@ -111,7 +116,7 @@ async function shootDialogs(page) {
 await storeFunctions();
 await storeTask();
 for (const width of WIDTHS) {
-	const page = await open(OPEN_URL, { width });
+	const page = await open(`${OPEN_URL}/#run`, { width });
 	await run(page, "Done");
 	await sees(page, "#state", /^(\d+) of \1 /);
 	for (const view of VIEWS) {

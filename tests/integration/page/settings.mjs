@@ -164,17 +164,16 @@ await test("a server keeps its background work when it gets a jar", async () => 
 
 await test("a volume is added, resized, restored and exported, and outlives its function", async () => {
 	await api("PUT", "functions/diary", { source: handler("diary") });
-	const page = await openAs(TOKEN, "#functions/diary/settings", { expected: /status of 40[14]/ });
+	const page = await openAs(TOKEN, "#functions/diary/volume", { expected: /status of 40[14]/ });
 	await press(page, "Add a volume…");
 	await accept(page);
 	await link(page, "Overview").click();
 	await sees(page, "#fn-figures", "of 1024 MB");
-	await link(page, "Settings").click();
+	await link(page, "Volume").click();
 	await press(page, "Resize…");
 	await control(page, "Size").fill("8");
 	await accept(page);
 	await sees(page, "#fn-volume", "of 8 MB");
-	assert(await page.locator("#fn-schedule-card").isHidden());
 	await sees(page, "#fn-snapshots", "No snapshots yet");
 	await press(page, "Take a snapshot");
 	await sees(page, "#fn-snapshots", "On request");
@@ -184,6 +183,9 @@ await test("a volume is added, resized, restored and exported, and outlives its 
 	await sees(page, "#fn-snapshots", "Before a restore or import");
 	const [archive] = await Promise.all([page.waitForEvent("download"), press(page, "Export")]);
 	execFileSync("tar", ["-tzf", await archive.path()]);
+	await link(page, "Settings").click();
+	await sees(page, "#fn-resources");
+	assert(await page.locator("#fn-schedule-card").isHidden());
 	await press(page, "Delete the function…");
 	await sees(page, "dialog[open]", "Its volume is kept");
 	await accept(page);

@@ -18,9 +18,9 @@ export function showForm({ title, content = [], verb, danger = false, submit }) 
 	const cancel = el(
 		"button",
 		{ type: "button", className: "framed", autofocus: danger },
-		"Cancel",
+		verb ? "Cancel" : "Close",
 	);
-	const buttons = el("p", "buttons", accept, cancel);
+	const buttons = el("p", "buttons", verb && accept, cancel);
 	const form = el("form", "", el("h2", "", title), ...content, problem, buttons);
 	const dialog = el("dialog", { ariaLabel: title }, form);
 

@@ -47,6 +47,13 @@ export function fillRows(body, rows, textIfEmpty) {
 	else fill(body, [row(el("td", { colSpan: COLUMNS_MAX }, small(textIfEmpty)))]);
 }
 
+/** Likewise for rows whose numbers keep changing. A button that is replaced loses its click. */
+export function fillRowCells(body, rows, textIfEmpty) {
+	if (rows.length && rows.length === body.children.length)
+		rows.forEach((next, i) => fill(body.children[i], [...next.children]));
+	else fillRows(body, rows, textIfEmpty);
+}
+
 /** Follows the end, unless the reader has scrolled away. */
 export function fillTail(box, nodes) {
 	const atEnd = box.scrollHeight - box.scrollTop - box.clientHeight < NEAR_END_PX;
@@ -61,6 +68,8 @@ export const fillText = (parent, text) => fill(parent, text ? [el("span", "", te
 export function notice(text, isError = false) {
 	$("notice").classList.toggle("bad", isError);
 	fillText($("notice"), text);
+	// The button that has failed may be far below.
+	if (isError) $("notice").scrollIntoView({ block: "nearest" });
 }
 
 /** Makes a handler that shows the failure of the asynchronous work. */

@@ -27,7 +27,8 @@ interface Address {
 interface FormOptions {
 	title: string;
 	content?: (Node | string)[];
-	verb: string;
+	/** Without it, the dialog only informs. */
+	verb?: string;
 	/** The action destroys something. */
 	danger?: boolean;
 	/** The dialog stays open while this works, and shows its error. */
@@ -93,12 +94,14 @@ interface About {
 
 /**
  * A row of proto/fields.toml, in the module fields.js that the build generates. Attributes that are
- * 0 or empty are left out, and only a field with a title has those of a control.
+ * 0 or empty are left out, and only a setting or a field with a title has those of a control.
  */
 interface Field {
 	name: string;
 	type: string;
 	scope: "run" | "job" | "version" | "instance" | "function";
+	/** A jsl.json can have the field, and its value is no path. */
+	setting?: boolean;
 	title?: string;
 	help?: string;
 	min?: number;

@@ -3,8 +3,10 @@
 //
 // A view is a folder with view.html, view.css and view.js. Its script is loaded at its first use,
 // and exports open(address). Its template in index.html has links that preload all its imports.
+import { pause } from "./ui/api.js";
 import "./ui/cluster/banner.js";
 import { $, fillText, notice } from "./ui/dom.js";
+import { leaveForApplications } from "./ui/home.js";
 import { isAdmin, keyName, mayDeploy, onAbout, startSession } from "./ui/session.js";
 import { load, store } from "./ui/storage.js";
 
@@ -95,5 +97,11 @@ applyTheme(load("local", "jsl_theme") ?? "");
 onAbout(showUser, showUser);
 onAbout(redirectStudent);
 startSession();
+// A browser that has opened on the applications before does not show the editor meanwhile.
+if (!location.hash) {
+	const home = leaveForApplications();
+	home.then(hasLeft => store("local", "jsl_home", hasLeft ? "functions" : ""));
+	if (load("local", "jsl_home")) await Promise.race([home, pause()]);
+}
 await route();
 performance.mark("usable");

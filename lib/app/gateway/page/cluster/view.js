@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The Cluster view. The banner above it has the problems.
+import { json } from "../api.js";
 import { $, el, fill, fillRows, fillText } from "../dom.js";
 import { count, visible } from "../format.js";
 import { graphs } from "../graphs/graphs.js";
-import { onAbout } from "../session.js";
+import { isAdmin, onAbout } from "../session.js";
+import { watch } from "../watch.js";
+import { showDisks } from "./disks.js";
 import { facts } from "./facts.js";
+import { showMachines } from "./machines.js";
 import { columns, nodeRows } from "./nodes.js";
 
 /** @type {ChartOptions[]} */
@@ -41,8 +45,24 @@ function showWarnings({ warnings = [], warnings_omitted = 0 } = {}) {
 	$("cluster-warnings").hidden = !items.length;
 }
 
+function showAdministration([{ machines }, { invitations }, { disks }]) {
+	showMachines(machines, invitations);
+	showDisks(disks);
+}
+
+const refreshAdministration = watch(
+	$("cluster-admin"),
+	() => Promise.all(["machines", "invitations", "disks"].map(path => json(path))),
+	showAdministration,
+	({ message }) =>
+		["cluster-machines", "cluster-disks"].forEach(id => fillRows($(id), [], message)),
+);
+
 /** @param {About} about */
 function show(about) {
+	const wasHidden = $("cluster-admin").hidden;
+	$("cluster-admin").hidden = !isAdmin();
+	if (wasHidden) refreshAdministration();
 	showWarnings(about.health);
 	fill($("cluster-facts"), facts(about));
 	fill($("cluster-columns"), [columns(about)]);
@@ -53,6 +73,7 @@ function show(about) {
 /** An old state would look like a healthy cluster. */
 function showNothing(text) {
 	showWarnings();
+	$("cluster-admin").hidden = true;
 	for (const id of ["cluster-facts", "cluster-columns", "cluster-version"]) fill($(id), []);
 	fillRows($("cluster-nodes"), [], text);
 }
@@ -61,5 +82,7 @@ showNothing("Loading…");
 onAbout(show, () => showNothing("The nodes appear when the gateway responds."));
 $("cluster-load").append(graphs("history", CHARTS));
 
-/** The session and the graphs keep the view up to date. */
-export function open() {}
+/** The session and the graphs keep the rest of the view up to date. */
+export function open() {
+	refreshAdministration();
+}

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Who owns a function, who may call it, and whether other keys can see how it works.
 import { field } from "../dialog.js";
-import { $, action, el, fill, small } from "../dom.js";
+import { $, action, el, fill } from "../dom.js";
 import { isAdmin } from "../session.js";
 import { accessSelect, callersOf, checkboxLabel, facts } from "./controls.js";
 import { change, current } from "./current.js";
 import { takesCalls } from "./kinds.js";
 import { ownerName, transferForm } from "./owner.js";
+import "./password.js";
 import { putFunction } from "./routes.js";
 
 const PRIVATE = "Other API keys give only input, and get only the result";
@@ -45,8 +46,7 @@ function set() {
 
 /** @param {OpenFunction} fn */
 function callerRows(fn) {
-	const advice = small(`To change it, run jsl-client password ${fn.name}`);
-	const password = ["Password", fn.has_password ? "Set" : "None", advice];
+	const password = ["Password", fn.has_password ? "Set" : "None"];
 	return [
 		["Callers", callersOf(fn)],
 		...(fn.access === "public" || fn.has_password ? [password] : []),
@@ -60,6 +60,8 @@ export function showAccess(fn) {
 	const owner = ["Owner", ownerName(fn) ?? "The administrators"];
 	fill($("fn-access"), facts([owner, ...(takesCalls(fn) ? callerRows(fn) : [])]));
 	$("fn-set-access").hidden = !takesCalls(fn);
+	$("fn-set-password").hidden = !takesCalls(fn) || !fn.hosting;
+	$("fn-remove-password").hidden = !fn.has_password;
 	$("fn-transfer").hidden = !isAdmin();
 }
 

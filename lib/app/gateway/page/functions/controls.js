@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Small elements and texts that several parts of this view use.
+import { field } from "../dialog.js";
 import { el, small } from "../dom.js";
 
 const WARNING_SHARE = 0.8;
@@ -24,6 +25,35 @@ export const EVENTS = {
 /** @param {Partial<HTMLInputElement>} props */
 export const textInput = (props = {}) =>
 	el("input", { autocomplete: "off", autocapitalize: "off", ...props });
+
+/** @param {Partial<HTMLTextAreaElement>} props */
+export const linesInput = (props = {}) =>
+	el("textarea", { rows: 3, autocomplete: "off", autocapitalize: "off", ...props });
+
+/** @param {string} text */
+export const linesOf = text =>
+	text
+		.trim()
+		.split(/\s*\n\s*/)
+		.filter(Boolean);
+
+/** The controls for a one-off command, and a function that reads its fields. */
+export function commandControls() {
+	const main = textInput({ placeholder: "app.Tool" });
+	const args = linesInput();
+	const minutes = el("input", { type: "number", min: "1", placeholder: "60" });
+	const controls = [
+		field("Main class", main, "By default, the entry point of the function."),
+		field("Timeout (minutes)", minutes),
+		field("Arguments", args, "One on each line."),
+	];
+	const read = () => ({
+		main: main.value.trim() || undefined,
+		args: linesOf(args.value),
+		timeout_ms: Number(minutes.value) * 60_000 || undefined,
+	});
+	return { controls, read };
+}
 
 /** Each choice is a value and its label. */
 export function select(choices, chosen) {

@@ -6,6 +6,8 @@ import { el, small } from "../dom.js";
 import { mayHost, owns, signedIn } from "../session.js";
 import { accessSelect, checkboxLabel, textInput } from "./controls.js";
 import { entryControls } from "./entry.js";
+import { optionControls, optionsOf } from "./options.js";
+import { ProjectControl } from "./project.js";
 import { Rollout, warningsOf } from "./rollout.js";
 import { goTo, listFunctions, pageOf, patchFunction, pathOf, putFunction } from "./routes.js";
 
@@ -30,13 +32,16 @@ async function findOwn(list, name) {
  * Asks before a version is added. Returns true if it is to keep settings of the previous version.
  * @param {StoredFunction} previous
  * @param {FunctionRequest} fields
+ * @param {boolean} isComplete The fields come from a jsl.json, which describes the whole version.
  */
-async function confirmVersion({ name, version, task, request = {} }, fields) {
-	const kept = Object.keys(request).filter(
-		key => !CODE.includes(key) && fields[key] === undefined,
-	);
+async function confirmVersion({ name, version, task, request = {} }, fields, isComplete) {
+	const [before, after] = [request, fields].map(({ limits, ...rest }) => ({
+		...rest,
+		...limits,
+	}));
+	const kept = Object.keys(before).filter(key => !CODE.includes(key) && after[key] === undefined);
 	const names = kept.join(", ");
-	const keep = el("input", { type: "checkbox", checked: kept.length > 0 });
+	const keep = el("input", { type: "checkbox", checked: kept.length > 0 && !isComplete });
 	const replaced = fields.cases === undefined ? "its solution" : "its solution and its tests";
 	const effect = task
 		? `${name} is a task. The new version replaces ${replaced}.`
@@ -45,7 +50,9 @@ async function confirmVersion({ name, version, task, request = {} }, fields) {
 		title: `Add a version to ${name}?`,
 		content: [
 			el("p", "", effect),
-			small("Access, environment variables, aliases and the schedule stay as they are."),
+			small(
+				"Access, variables, aliases, schedules and the volume stay, unless you have set them.",
+			),
 			names && checkboxLabel(keep, `Keep these settings of version ${version}: ${names}`),
 		],
 		verb: `Deploy version ${version + 1}`,
@@ -95,26 +102,82 @@ class Deployment {
 	unchanged = false;
 	rollout = new Rollout();
 
-	/** @param {Code} code */
-	constructor(code, name, isFixed) {
+	#entryBox = el("div", "fields fn-options");
+	#optionsBox = el("div", "fn-stack");
+
+	/**
+	 * @param {Code} code
+	 * @param {StoredFunction} [fixed] the function that gets the version, if there is no choice
+	 */
+	constructor(code, name, fixed) {
 		this.code = code;
 		this.origin = name; // the function that the code was opened from, or ""
-		this.name = nameControls(name, isFixed);
-		this.entry = entryControls(code.request);
+		this.fixed = fixed;
+		this.name = nameControls(name, Boolean(fixed));
+		this.project = new ProjectControl(fixed?.name ?? "", plan => this.#useProject(plan));
+		this.form = this.#fillForm();
+	}
+
+	#fillForm() {
+		const { code, fixed, project } = this;
+		const request = project.plan?.request ?? code.request;
+		const entry = entryControls(request);
+		const options = optionControls(
+			fixed && !project.plan ? optionsOf(fixed) : request,
+			code.isJar,
+		);
+		this.#entryBox.replaceChildren(
+			this.name.nameField,
+			...entry.controls,
+			this.name.accessFields[0],
+		);
+		this.#optionsBox.replaceChildren(...options.controls);
+		return { entry, options };
+	}
+
+	/** @param {Project | null} plan */
+	#useProject(plan) {
+		this.form = this.#fillForm();
+		this.code.onProject?.(plan);
+		if (!plan) return;
+		this.name.input.value = plan.name;
+		this.name.input.dispatchEvent(new Event("input"));
+		this.name.access.value = plan.request.access ?? "keys";
+		this.name.isPrivate.checked = Boolean(plan.request.private);
 	}
 
 	get content() {
-		const { name, code, entry, rollout } = this;
-		const controls = [...code.controls, name.nameField, ...entry.controls];
-		return [...controls, ...name.accessFields, ...rollout.content];
+		const { name, code, project, rollout } = this;
+		return [
+			...(code.isJar ? project.content : []),
+			...code.controls,
+			this.#entryBox,
+			name.accessFields[1],
+			this.#optionsBox,
+			code.progress ?? "",
+			...rollout.content,
+		];
 	}
 
 	/** @returns {FunctionRequest} The fields that need no upload. */
 	knownFields(name) {
-		const { code, entry } = this;
+		const { code, form, project } = this;
 		// If the editor has loaded this function, an empty control means that it was cleared.
 		const cleared = !code.isJar && name === this.origin ? EMPTY_EDITOR : {};
-		return { ...cleared, ...code.request, ...entry.fields() };
+		const given = { ...cleared, ...code.request, ...form.entry.fields() };
+		const defined = Object.entries(given).filter(([, value]) => value !== undefined);
+		const base = { ...project.plan?.request, ...Object.fromEntries(defined) };
+		/** @type {FunctionRequest} */
+		const changes = form.options.fields();
+		const limits = changes.limits ? { ...base.limits, ...changes.limits } : base.limits;
+		return { ...base, ...changes, limits };
+	}
+
+	/** Some fields of a jsl.json, such as its domains, do not apply to another function. */
+	async #checkProject(name) {
+		if (!this.project.plan || this.project.plan.name === name) return;
+		await this.project.read(name);
+		throw Error(`jsl.json was read again for ${name}. Check the settings, and deploy again.`);
 	}
 
 	async store() {
@@ -122,6 +185,7 @@ class Deployment {
 		const { signal } = rollout;
 		const name = this.name.read();
 		if (!NAME.test(name)) throw Error(`A name has ${NAME_RULE}, and a letter or digit first.`);
+		await this.#checkProject(name);
 		const list = await listFunctions();
 		const previous = await findOwn(list, name);
 		signal.throwIfAborted();
@@ -130,11 +194,12 @@ class Deployment {
 		if (secret?.kind === "program" && previous?.private === false)
 			throw openTarget(this.origin, name);
 		const fields = this.knownFields(name);
-		const send =
-			previous && (await confirmVersion(previous, fields)) ? patchFunction : putFunction;
+		const keeps =
+			previous && (await confirmVersion(previous, fields, Boolean(this.project.plan)));
+		const send = keeps ? patchFunction : putFunction;
 		const access = this.name.access.value;
-		if (!previous && access !== "keys") fields.access = access;
-		if (!previous && (secret || this.name.isPrivate.checked)) fields.private = true;
+		if (!previous && access) fields.access = access === "keys" ? undefined : access;
+		if (!previous) fields.private = Boolean(secret) || this.name.isPrivate.checked || undefined;
 		const uploaded = await code.upload?.(signal, text => rollout.report(text));
 		rollout.report(code.isJar ? "Checking the jar…" : "Compiling…");
 		this.stored = await rollout.run(send, name, { ...fields, ...uploaded });
@@ -160,11 +225,11 @@ class Deployment {
 /**
  * Shows the dialog, and then the page of the function. The result is null if the user cancels.
  * @param {Code} code
- * @param {{ name: string, isFixed?: boolean, onOpen?: (name: HTMLInputElement) => void }} target
+ * @param {{ name: string, fixed?: StoredFunction, onOpen?: (name: HTMLInputElement) => void }} target
  */
-export async function deployCode(code, { name, isFixed = false, onOpen }) {
+export async function deployCode(code, { name, fixed, onOpen }) {
 	await signedIn;
-	const deployment = new Deployment(code, name, isFixed);
+	const deployment = new Deployment(code, name, fixed);
 	const { content } = deployment;
 	onOpen?.(deployment.name.input);
 	await showForm({

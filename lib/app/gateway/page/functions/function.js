@@ -4,11 +4,13 @@ import { $, action, el, fill, fillText } from "../dom.js";
 import { owns } from "../session.js";
 import { copy } from "../transfer.js";
 import { callTab } from "./call.js";
+import { clone } from "./clone.js";
+import { commandTab } from "./command.js";
 import { facts } from "./controls.js";
 import { current, follow } from "./current.js";
-import { instancesTab } from "./instances.js";
+import { instancesTab, restart } from "./instances.js";
 import { deployJar } from "./jar.js";
-import { kindName, takesCalls } from "./kinds.js";
+import { hasInstances, kindName, takesCalls } from "./kinds.js";
 import { logTab } from "./log.js";
 import { metricsTab } from "./metrics.js";
 import { overviewTab } from "./overview.js";
@@ -17,9 +19,20 @@ import { warningsOf } from "./rollout.js";
 import { hostUrl, mayUse, pageOf, urlOf } from "./routes.js";
 import { settingsTab } from "./settings.js";
 import { versionsTab } from "./versions.js";
+import { volumeTab } from "./volume.js";
 
 // A function opens on the first tab that applies to it.
-const TABS = [overviewTab, callTab, logTab, instancesTab, metricsTab, versionsTab, settingsTab];
+const TABS = [
+	overviewTab,
+	callTab,
+	logTab,
+	instancesTab,
+	metricsTab,
+	volumeTab,
+	commandTab,
+	versionsTab,
+	settingsTab,
+];
 
 let name = "";
 let isLoaded = false;
@@ -49,6 +62,7 @@ function showHeading(fn) {
 		marks.map(text => el("span", "mark", text)),
 	);
 	$("fn-actions").hidden = !owns(fn);
+	$("fn-restart").hidden = !hasInstances(fn);
 	$("fn-edit").hidden = Boolean(fn.archive);
 	$("fn-edit").href = `#edit/${fn.name}`;
 	const places = [place("URL", urlOf(fn.name))];
@@ -130,3 +144,5 @@ export function openFunction(address, id, query) {
 }
 
 $("fn-upload").onclick = action(() => deployJar(current()));
+$("fn-clone").onclick = () => clone(current());
+$("fn-restart").onclick = restart;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The Instances tab: the JVMs of a function, their thread dumps, and restarts.
 import { json } from "../api.js";
-import { $, el, fill, fillRows, fillText, row, small, wide } from "../dom.js";
+import { $, el, fillRowCells, fillRows, fillText, row, small, wide } from "../dom.js";
 import { age, count, date, duration, megabytes, visible } from "../format.js";
 import { download } from "../transfer.js";
 import { watch } from "../watch.js";
@@ -118,10 +118,7 @@ function show({ instances, unreachable }) {
 		: "The next call starts one.";
 	const problem = `No response from ${count(unreachable, "worker")}, so instances may be missing.`;
 	fillText($("fn-instances-problem"), unreachable ? problem : "");
-	// The numbers change every second, and a button that is replaced during a click loses it.
-	if (rows.length && rows.length === body.children.length)
-		rows.forEach((next, i) => fill(body.children[i], [...next.children]));
-	else fillRows(body, rows, `No instance is running. ${advice}`);
+	fillRowCells(body, rows, `No instance is running. ${advice}`);
 }
 
 function showOnly(text) {
@@ -129,7 +126,7 @@ function showOnly(text) {
 	fillRows($("fn-instances"), [], text);
 }
 
-function restart() {
+export function restart() {
 	const text = current().volume
 		? "The instance stops, and calls wait until a new one is ready."
 		: "New instances replace the running ones as soon as they are ready.";
@@ -143,8 +140,6 @@ function restart() {
 		describe: ({ name }) => `Restarted ${name}.`,
 	});
 }
-
-$("fn-restart").onclick = restart;
 
 /** @returns {Promise<InstanceList>} */
 export const loadInstances = () => json(`${pathOf(current().name)}/instances`);

@@ -12,3 +12,11 @@ export function kindName(fn) {
 	if (!takesCalls(fn)) return "background service";
 	return fn.background ? "background server" : fn.kind;
 }
+
+/**
+ * Whether the function is something that people host, and not a program or a plain handler.
+ * @param {ListedFunction & { volume?: string }} fn
+ */
+export const isApplication = fn =>
+	hasInstances(fn) &&
+	Boolean(fn.application || fn.background || fn.volume || fn.kind === "server");

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The Overview tab: the state, link, traffic, memory, volume and latest log lines of an application.
-import { hasKey, json } from "../api.js";
+import { json } from "../api.js";
 import { $, el, fill, fillTail, fillText, small } from "../dom.js";
 import { count, size } from "../format.js";
 import { trafficGraphs } from "../graphs/function.js";
@@ -8,34 +8,17 @@ import { watch } from "../watch.js";
 import { figure } from "./controls.js";
 import { current } from "./current.js";
 import { heapOf, loadInstances } from "./instances.js";
-import { hasInstances, takesCalls } from "./kinds.js";
+import { isApplication, takesCalls } from "./kinds.js";
 import { entryOf } from "./log.js";
 import { trafficFigures } from "./metrics.js";
-import { hostUrl, pageOf, pathOf, urlOf } from "./routes.js";
+import { linkOf, pageOf, pathOf } from "./routes.js";
 import { stateOf } from "./state.js";
 import { volumeMeter } from "./volume.js";
 
 const TAIL_LINES = 10;
-const NEEDS_KEY =
-	"A link cannot send your API key. Use the Call tab, or make the application public under Settings.";
-const NO_COOKIES =
-	"It is not public, so this link opens it without cookies. To use cookies, copy its host name into the address bar.";
 
 /** @type {InstanceList | null} */
 let list = null;
-
-/**
- * The gateway refuses a link from the console to another host, unless the function is public.
- * @param {OpenFunction} fn
- * @returns {{ url?: string, hint?: string }}
- */
-function linkOf(fn) {
-	if (!takesCalls(fn)) return { hint: "A background service takes no calls." };
-	const host = fn.domains?.[0]?.split("=")[0] ?? fn.host;
-	if (fn.access === "public") return { url: host ? hostUrl(host) : urlOf(fn.name) };
-	if (hasKey()) return { hint: NEEDS_KEY };
-	return { url: urlOf(fn.name), hint: fn.host ? NO_COOKIES : "" };
-}
 
 /** @param {FunctionInstance[]} instances */
 function memoryFigure(instances) {
@@ -104,9 +87,7 @@ const refreshInstances = watch(tab, loadInstances, showInstances, showUnknown);
 export const overviewTab = {
 	id: "overview",
 	label: "Overview",
-	applies: fn =>
-		hasInstances(fn) &&
-		Boolean(fn.application || fn.background || fn.volume || fn.kind === "server"),
+	applies: isApplication,
 	show(fn) {
 		const { url = "", hint } = linkOf(fn);
 		Object.assign($("fn-open"), { href: url, hidden: !url });

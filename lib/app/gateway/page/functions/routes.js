@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The routes of functions at the gateway, and their addresses in the page.
-import { json } from "../api.js";
+import { hasKey, json } from "../api.js";
 import { notice } from "../dom.js";
 import { owns } from "../session.js";
+import { takesCalls } from "./kinds.js";
 import { confirmOwner } from "./owner.js";
+
+const NEEDS_KEY =
+	"A link cannot send your API key. Use the Call tab, or make the application public under Settings.";
+const NO_COOKIES =
+	"It is not public, so this link opens it without cookies. To use cookies, copy its host name into the address bar.";
 
 export const pathOf = name => `functions/${encodeURIComponent(name)}`;
 
@@ -15,6 +21,24 @@ export const urlOf = target => new URL(`fn/${target}/`, location.href).href;
 /** @param {string} host is assumed to have the scheme and the port of the console */
 export const hostUrl = host =>
 	`${location.protocol}//${host}${location.port && `:${location.port}`}/`;
+
+/** @param {ListedFunction} fn */
+export function publicUrl(fn) {
+	const host = fn.domains?.[0]?.split("=")[0] ?? fn.host;
+	return host ? hostUrl(host) : urlOf(fn.name);
+}
+
+/**
+ * The gateway refuses a link from the console to another host, unless the function is public.
+ * @param {ListedFunction} fn
+ * @returns {{ url?: string, hint?: string }}
+ */
+export function linkOf(fn) {
+	if (!takesCalls(fn)) return { hint: "A background service takes no calls." };
+	if (fn.access === "public") return { url: publicUrl(fn) };
+	if (hasKey()) return { hint: NEEDS_KEY };
+	return { url: urlOf(fn.name), hint: fn.host ? NO_COOKIES : "" };
+}
 
 /** @param {FunctionVersion} fn */
 export const mayUse = fn => fn.access !== "owner" || owns(fn);

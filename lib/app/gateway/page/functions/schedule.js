@@ -27,23 +27,26 @@ function zoneControls(value) {
 	return { content: [field("Time zone", input, hint), suggestions], read };
 }
 
-function set() {
-	const { name, schedule, time_zone } = current();
-	const zone = zoneControls(time_zone ?? "");
-	const input = textInput({ value: schedule ?? "", required: true, pattern: ".*\\S.*" });
+/** The times of a schedule, and the time zone of all schedules of the function. */
+export function timesControls(value) {
+	const zone = zoneControls(current().time_zone ?? "");
+	const input = textInput({ value, required: true, pattern: ".*\\S.*" });
 	const examples = EXAMPLES.map(([times, text]) =>
 		el("div", "", el("code", "", times), small(` ${text}`)),
 	);
-	return change({
-		title: `Run ${name} on a schedule`,
-		content: [
-			field("Cron schedule", input, "Minute, hour, day, month and weekday, as in crontab."),
-			el("div", "", ...examples),
-			...zone.content,
-		],
-		verb: "Set",
-		submit: () => putFunction(name, { schedule: input.value.trim(), time_zone: zone.read() }),
-	});
+	const content = [
+		field("Cron schedule", input, "Minute, hour, day, month and weekday, as in crontab."),
+		el("div", "", ...examples),
+		...zone.content,
+	];
+	return { content, readTimes: () => input.value.trim(), readZone: zone.read };
+}
+
+function set() {
+	const { name, schedule } = current();
+	const { content, readTimes, readZone } = timesControls(schedule ?? "");
+	const submit = () => putFunction(name, { schedule: readTimes(), time_zone: readZone() });
+	return change({ title: `Run ${name} on a schedule`, content, verb: "Set", submit });
 }
 
 function end() {

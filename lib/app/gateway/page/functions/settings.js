@@ -12,13 +12,11 @@ import { goTo, pathOf } from "./routes.js";
 import { showSchedule } from "./schedule.js";
 import { showSchedules } from "./schedules.js";
 import { showVariables } from "./variables.js";
-import { showSnapshots } from "./snapshots.js";
-import { showVolume } from "./volume.js";
 
 async function remove() {
 	const { name, versions, volume } = current();
 	const loss = versions.some(version => version.task) ? await lossOfResults(name) : "";
-	const kept = volume ? `Its volume is kept until you run jsl-client volume ${name} delete.` : "";
+	const kept = volume ? "Its volume is kept until you delete it in the list of functions." : "";
 	const text = `All its versions, aliases and environment variables are lost, and its calls will fail. ${loss || kept}`;
 	const submit = () => request(pathOf(name), { method: "DELETE" });
 	if (await confirmLoss(`Delete ${name}?`, text, "Delete", submit))
@@ -35,8 +33,6 @@ export const settingsTab = {
 		showSchedules(fn);
 		showAccess(fn);
 		showDomains(fn);
-		showVolume(fn);
-		showSnapshots(fn);
 		showResources(fn);
 	},
 };

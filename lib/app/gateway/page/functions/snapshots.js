@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Lists, takes and restores the snapshots of a function's volume.
-import { json } from "../api.js";
-import { $, action, el, fillRows, notice, row, small, wide } from "../dom.js";
+// Lists, takes, restores and forgets the snapshots of a function's volume.
+import { json, request } from "../api.js";
+import { $, action, el, fillRows, notice, row, small } from "../dom.js";
 import { date, size, visible } from "../format.js";
+import { isAdmin } from "../session.js";
 import { actions, rowButton } from "./controls.js";
 import { change, current } from "./current.js";
+import { linkTo, refreshFiles } from "./files.js";
 import { sendChange, volumePath } from "./routes.js";
 
 const KINDS = {
@@ -12,11 +14,14 @@ const KINDS = {
 	release: "Before a release",
 	manual: "On request",
 	replaced: "Before a restore or import",
+	command: "Before a command",
 	move: "For a move",
 };
 const NONE = "No snapshots yet. The volume gets one regularly when its data has changed.";
 const RESTORE_EFFECTS =
-	"The instance restarts with the data of the snapshot. The present data becomes a new snapshot.";
+	"The instance restarts with the data of the snapshot, without any later change. The present data becomes a new snapshot for seven days.";
+const LOSS_EFFECTS =
+	"The volume is unavailable, so another worker gets the data of the snapshot. All later changes are lost. Switch the old machine off first.";
 
 /** Describes the volume as it was when its list was requested. Each list runs restic. */
 let listed = { id: "", state: "" };
@@ -30,15 +35,35 @@ async function take() {
 
 /** @param {Snapshot} snapshot */
 function restore({ id, time }) {
-	const { name } = current();
+	const { name, volume_status: volume } = current();
+	const accept_loss = (isAdmin() && volume?.state === "unavailable") || undefined;
 	const submit = async () => {
-		await sendChange("POST", `${volumePath(name)}/restore`, { snapshot: id });
-		notice(`Restored the snapshot ${id} of ${name}`);
+		await sendChange("POST", `${volumePath(name)}/restore`, { snapshot: id, accept_loss });
+		notice(`${accept_loss ? "Restoring" : "Restored"} the snapshot ${id} of ${name}`);
+		if (!accept_loss) refreshFiles();
 	};
 	const options = {
 		title: `Restore the data of ${name} from ${date(time)}?`,
-		content: [el("p", "", RESTORE_EFFECTS)],
+		content: [el("p", "", accept_loss ? LOSS_EFFECTS : RESTORE_EFFECTS)],
 		verb: "Restore",
+		danger: true,
+		submit,
+	};
+	return change(options, $("fn-take-snapshot"));
+}
+
+/** @param {Snapshot} snapshot */
+function forget({ id, time }) {
+	const { name } = current();
+	const { signal } = new AbortController();
+	const submit = async () => {
+		await request(`${volumePath(name)}/snapshots/${id}`, { method: "DELETE", signal });
+		load((listed = { ...listed }));
+	};
+	const options = {
+		title: `Forget the snapshot ${id}?`,
+		content: [el("p", "", `The data of ${name} from ${date(time)} can no longer be restored.`)],
+		verb: "Forget",
 		danger: true,
 		submit,
 	};
@@ -48,11 +73,18 @@ function restore({ id, time }) {
 /** @param {Snapshot} snapshot */
 function rowOf(snapshot) {
 	const { id, time, kind = "", version, bytes = 0 } = snapshot;
-	const details = [KINDS[kind], version && `version ${version}`, size(bytes)];
+	const details = [id, KINDS[kind], version && `version ${version}`, size(bytes)];
+	const subject = `the snapshot ${id}`;
 	return row(
-		el("code", "", id),
-		wide(el("span", "", date(time), small(` ${details.filter(Boolean).join(" · ")}`))),
-		actions(rowButton("Restore", `the snapshot ${id}`, () => restore(snapshot))),
+		[
+			linkTo({ snapshot: id }, date(time)),
+			el("div", "", small(details.filter(Boolean).join(" · "))),
+		],
+		actions(
+			rowButton("Restore", subject, () => restore(snapshot)),
+			(kind === "manual" || isAdmin()) &&
+				rowButton("Forget", subject, () => forget(snapshot)),
+		),
 	);
 }
 

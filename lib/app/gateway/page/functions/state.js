@@ -13,15 +13,15 @@ const STATES = [
 ];
 
 /**
- * @param {OpenFunction} fn
- * @param {InstanceList} list
+ * @param {ListedFunction} fn
+ * @param {string[]} states of its instances
  */
-function headlineOf({ problems, background }, { instances, unreachable }) {
-	const found = STATES.find(({ of }) => instances.some(({ state }) => of.includes(state)));
+function headlineOf({ problems, background }, states, unreachable) {
+	const found = STATES.find(({ of }) => states.some(state => of.includes(state)));
 	if (found?.tone === "good" && problems?.length)
 		return { label: "Running with problems", tone: "busy" };
 	if (found) return found;
-	if (unreachable || instances.length) return { label: "Unknown", tone: "busy" };
+	if (unreachable || states.length) return { label: "Unknown", tone: "busy" };
 	if (problems?.length || background) return { label: "Not running", tone: "bad" };
 	return { label: "Scaled to zero", tone: "" };
 }
@@ -32,11 +32,25 @@ function headlineOf({ problems, background }, { instances, unreachable }) {
  * @returns {FunctionState}
  */
 export function stateOf(fn, list) {
-	const { label, tone } = headlineOf(fn, list);
+	const states = list.instances.map(({ state }) => state);
+	const { label, tone } = headlineOf(fn, states, list.unreachable);
 	const facts = [
 		count(list.instances.length, "instance"),
 		fn.problems?.length ? `${count(fn.problems.length, "problem")}, see above` : "no problems",
 	];
 	if (list.unreachable) facts.push(`no response from ${count(list.unreachable, "worker")}`);
 	return { label, tone, detail: facts.join(" · ") };
+}
+
+/**
+ * For a list, which has only the numbers of instances.
+ * @param {ListedFunction} fn
+ * @param {InstanceCounts | null} counts
+ */
+export function briefStateOf(fn, counts) {
+	if (!counts) return { label: "…", tone: "" };
+	const { instances = 0, starting = 0, sleeping = 0 } = counts.functions[fn.name] ?? {};
+	const numbers = Object.entries({ busy: instances - starting, starting, sleeping });
+	const states = numbers.filter(([, number]) => number > 0).map(([state]) => state);
+	return headlineOf(fn, states, counts.unreachable);
 }

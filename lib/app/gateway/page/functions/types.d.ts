@@ -6,6 +6,7 @@ interface Controls {
 	"fn-whole-log": HTMLAnchorElement;
 	"fn-profile-seconds": HTMLSelectElement;
 	"fn-request": HTMLFormElement;
+	"fn-command": HTMLFormElement;
 	"fn-method": HTMLSelectElement;
 	"fn-path": HTMLInputElement;
 	"fn-version": HTMLSelectElement;
@@ -65,6 +66,9 @@ interface ScheduledRun {
 }
 
 interface ListedFunction extends FunctionVersion {
+	path: string;
+	host: string | null;
+	application?: true;
 	schedules?: Schedule[];
 	schedule_status?: { next_run: string | null; runs: ScheduledRun[] }[];
 	aliases: Record<string, number>;
@@ -76,7 +80,11 @@ interface ListedFunction extends FunctionVersion {
 interface Volume extends Record<"id" | "name" | "path" | "state", string> {
 	volume_mb: number;
 	worker: number | string;
+	owner: string | null;
+	deployed: boolean;
+	old_copy?: true;
 	disk?: string;
+	move_problem?: string;
 	used_bytes?: number;
 	files?: number;
 	problem?: string;
@@ -91,6 +99,20 @@ interface Volume extends Record<"id" | "name" | "path" | "state", string> {
 	replaced_by?: string;
 }
 
+interface VolumeEntry extends Record<"name" | "type", string> {
+	bytes?: number;
+	modified?: string;
+	target?: string;
+}
+
+interface UploadOptions extends Omit<FormOptions, "submit"> {
+	/** Of the control for the file. */
+	label: string;
+	onChoice?: (file: File) => void;
+	pathFor: () => string;
+	done: (response: any) => void;
+}
+
 /** The optional fields are present in a list. */
 interface Snapshot extends Record<"id" | "time", string> {
 	kind?: string;
@@ -99,15 +121,12 @@ interface Snapshot extends Record<"id" | "time", string> {
 }
 
 interface DeployedFunction extends ListedFunction {
-	path: string;
-	host: string | null;
 	env?: string[];
 	network?: string[];
 	services?: string[];
 	volume?: string;
 	volume_mb?: number;
 	volume_status?: Volume;
-	application?: true;
 	warnings?: string[];
 }
 
@@ -162,6 +181,11 @@ interface FunctionInstance extends Record<"age_ms" | "memory_mb" | "running" | "
 
 interface InstanceList {
 	instances: FunctionInstance[];
+	unreachable: number;
+}
+
+interface InstanceCounts {
+	functions: Record<string, Record<"instances" | "starting" | "sleeping" | "memory_mb", number>>;
 	unreachable: number;
 }
 
@@ -228,22 +252,36 @@ interface LogEntry {
 	text: string;
 }
 
-/** A field of a request that the Settings tab shows. It is a number by default. */
-interface Resource {
-	name: string;
+/** A field with what its control needs. */
+interface FieldSetting extends Field {
 	label: string;
 	unit?: string;
 	/** The field's value for 1 unit. */
 	scale?: number;
-	isLimit?: boolean;
-	/** "lines" is a list whose items may contain spaces and commas. */
-	type?: Field["type"];
+	isLimit: boolean;
+	/** Also "json", or "lines" for a list whose items may contain spaces and commas. */
+	type: Field["type"];
 	/** The default of a number. */
 	usual?: number;
 	example?: string;
 	/** The labels by their values. The first is the default. */
 	choices?: Record<string, string>;
-	applies?: (fn: OpenFunction) => boolean;
+}
+
+interface SettingRow {
+	setting: FieldSetting;
+	control: HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement;
+	node: HTMLElement;
+	/** The first value of the control. */
+	before: string;
+}
+
+/** The response to POST /project. */
+interface Project {
+	name: string;
+	request: FunctionRequest;
+	paths: Record<"field" | "path", string>[];
+	messages: string[];
 }
 
 /** The code of a deployment: the request of the editor, or a jar. */
@@ -253,6 +291,8 @@ interface Code {
 	/** The fields that are known before the upload. */
 	request: FunctionRequest;
 	isJar: boolean;
+	progress?: Node;
+	onProject?: (plan: Project | null) => void;
 	/** Stores the files, and returns the fields that name them. */
 	upload?: (signal: AbortSignal, report: (text: string) => void) => Promise<FunctionRequest>;
 }

@@ -3,7 +3,7 @@
 import { field } from "../dialog.js";
 import { $, el, fillRows, fillText, row } from "../dom.js";
 import { keyName } from "../session.js";
-import { actions, rowButton, textInput } from "./controls.js";
+import { actions, linesInput, rowButton, textInput } from "./controls.js";
 import { current, release } from "./current.js";
 import { patchFunction } from "./routes.js";
 
@@ -11,11 +11,9 @@ const HINT = "The code reads them with System.getenv(). Their values are never s
 const EFFECT =
 	"All versions get it. The running instances serve until new ones have started with it.";
 
-const valueInput = () => el("textarea", { rows: 3, autocomplete: "off", autocapitalize: "off" });
-
 function add() {
 	const input = textInput({ required: true, placeholder: "DB_PASSWORD" });
-	const value = valueInput();
+	const value = linesInput();
 	const read = () => {
 		const variable = input.value.trim();
 		if (current().env?.includes(variable))
@@ -33,7 +31,7 @@ function add() {
 }
 
 function replace(variable) {
-	const value = valueInput();
+	const value = linesInput();
 	return release({
 		title: `Replace ${variable}`,
 		content: [field("New value", value, EFFECT)],

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Shows, adds, resizes and exports the volume of a function.
-import { lost, request } from "../api.js";
+// The Volume tab, which adds, resizes, moves, exports and imports the volume of a function.
+import { json } from "../api.js";
 import { field } from "../dialog.js";
 import { $, action, el, fill, notice, small } from "../dom.js";
 import { count, date, size, visible } from "../format.js";
-import { download } from "../transfer.js";
-import { facts, textInput, usageMeter } from "./controls.js";
+import { isAdmin } from "../session.js";
+import { facts, select, textInput, usageMeter } from "./controls.js";
 import { change, current, release } from "./current.js";
+import { exportVolume, showUpload } from "./data.js";
+import { openFiles, refreshFiles } from "./files.js";
 import { hasInstances } from "./kinds.js";
 import { patchFunction, sendChange, volumePath } from "./routes.js";
+import { showSnapshots } from "./snapshots.js";
 
 const MB = 2 ** 20;
 const DEFAULT_MB = 1024;
-// A link cannot send the API key, so the browser has to hold the whole archive.
-const DOWNLOAD_MAX_BYTES = 512 * MB;
 const TONES = { ready: "good", unavailable: "bad" };
 const REPOSITORIES = {
 	local: "Local only, on the worker's own disk",
@@ -55,13 +56,59 @@ function resize() {
 	});
 }
 
-async function save() {
-	const { name } = current();
-	const { signal } = new AbortController(); // The worker may copy for minutes.
-	notice(`Exporting the volume of ${name}…`);
-	const response = await request(`${volumePath(name)}/export?compression=gzip`, { signal });
-	download(`${name}.tar.gz`, [await response.blob().catch(lost)], "application/gzip");
-	notice(`Downloaded ${name}.tar.gz`);
+function importArchive() {
+	const { name, volume_status: volume } = current();
+	const fate = volume?.repository === "none" ? "is set aside" : "becomes a snapshot";
+	return showUpload({
+		title: `Replace all data of ${name}?`,
+		label: "Tar archive",
+		content: [
+			el(
+				"p",
+				"",
+				`The volume loses every file that is not in the archive, and the instance restarts. The present data ${fate} for seven days.`,
+			),
+			small(
+				"The archive may be compressed. Create it with: tar -C DIRECTORY -czf data.tar.gz .",
+			),
+		],
+		verb: "Import",
+		danger: true,
+		pathFor: () => `${volumePath(name)}/import`,
+		done({ files, warning }) {
+			notice(
+				`Imported ${count(files, "file")}. ${warning ? `Warning: ${visible(warning)}` : ""}`,
+			);
+			refreshFiles();
+		},
+	});
+}
+
+async function move() {
+	const { name, volume_status: volume } = current();
+	/** @type {[{ machines: Machine[] }, { disks: Disk[] }]} */
+	const [{ machines }, { disks }] = await Promise.all([json("machines"), json("disks")]);
+	const workers = machines.filter(m => m.state === "active" && m.roles.includes("worker"));
+	const places = [
+		...workers
+			.filter(({ id }) => volume?.disk || id !== volume?.worker)
+			.map(({ id }) => [{ worker: id }, `Worker ${id}`]),
+		...disks
+			.filter(disk => disk.name !== volume?.disk)
+			.map(disk => [{ volume_disk: disk.name }, `Disk ${disk.name}`]),
+	];
+	if (!places.length) throw Error("The cluster has no other worker, and no replicated disk.");
+	const target = select(
+		places.map(([, label], i) => [i, label]),
+		0,
+	);
+	return change({
+		title: `Move the volume of ${name}`,
+		content: [field("Target", target, "Calls wait while the instance restarts there.")],
+		verb: "Move",
+		submit: () =>
+			sendChange("POST", `${volumePath(name)}/move`, places[target.selectedIndex][0]),
+	});
 }
 
 /** @param {Volume} volume */
@@ -84,9 +131,9 @@ const asideRows = (title, time, cause) =>
 
 /** @param {Volume} volume */
 function rowsOf(volume) {
-	const { name, path, files, worker, disk, repository } = volume;
+	const { path, files, worker, disk, repository } = volume;
 	const place = disk ? `the disk ${visible(disk)}, at worker ${worker}` : `worker ${worker}`;
-	const problem = volume.problem ?? volume.snapshot_problem;
+	const problem = volume.problem ?? volume.move_problem ?? volume.snapshot_problem;
 	return [
 		["Path", el("code", "", visible(path)), small(`on ${place}`)],
 		["Usage", ...volumeUsage(volume), files === undefined ? "" : small(count(files, "file"))],
@@ -94,21 +141,45 @@ function rowsOf(volume) {
 		...asideRows("Discarded", volume.discarded, volume.discarded_by),
 		...asideRows("Replaced", volume.replaced, volume.replaced_by),
 		...(problem ? [["Problem", el("span", "bad", visible(problem))]] : []),
-		["Export", el("code", "", `jsl-client volume ${name} export ${name}.tar`)],
 	];
 }
 
-/** @param {OpenFunction} fn */
-export function showVolume(fn) {
-	const { volume_status: volume, hosting } = fn;
-	const none = [["Path", "None", small("Files are lost when an instance stops.")]];
-	fill($("fn-volume"), facts(volume ? rowsOf(volume) : none));
-	$("fn-volume-card").hidden = !volume && (!hosting || !hasInstances(fn));
-	$("fn-add-volume").hidden = Boolean(volume);
-	$("fn-resize-volume").hidden = !volume;
-	$("fn-export-volume").hidden = (volume?.used_bytes ?? Infinity) > DOWNLOAD_MAX_BYTES;
+/** @type {URLSearchParams | null} The files to show as soon as the volume can list them. */
+let wanted = null;
+
+function openWanted() {
+	const { volume_status: volume } = current();
+	$("fn-files-card").hidden = !volume || ["creating", "unavailable"].includes(volume.state);
+	if (!wanted || $("fn-files-card").hidden) return;
+	openFiles(wanted);
+	wanted = null;
 }
+
+/** @type {Tab} */
+export const volumeTab = {
+	id: "volume",
+	label: "Volume",
+	applies: fn => Boolean(fn.volume_status) || (fn.hosting && hasInstances(fn)),
+	show(fn) {
+		const { volume_status: volume } = fn;
+		const none = [["Path", "None", small("Files are lost when an instance stops.")]];
+		fill($("fn-volume"), facts(volume ? rowsOf(volume) : none));
+		$("fn-add-volume").hidden = Boolean(volume);
+		$("fn-volume-actions").hidden = !volume;
+		$("fn-move-volume").hidden = !isAdmin();
+		showSnapshots(fn);
+		openWanted();
+	},
+	open(query) {
+		wanted = query;
+		openWanted();
+	},
+};
 
 $("fn-add-volume").onclick = add;
 $("fn-resize-volume").onclick = resize;
-$("fn-export-volume").onclick = action(save);
+$("fn-export-volume").onclick = action(() =>
+	exportVolume(/** @type {Volume} */ (current().volume_status)),
+);
+$("fn-import-volume").onclick = importArchive;
+$("fn-move-volume").onclick = action(move);
