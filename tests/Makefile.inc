@@ -13,7 +13,9 @@ sim_tests = $(filter tests/sim/%,$(c_tests))
 
 # Scripts need no entry in a Makefile, because each declares its own tags.
 script_folders = examples tests/* tests/integration/* tests/lib/* tools/*
-EXTRA_DIST += $(wildcard $(foreach type,java mjs pml py sh,$(script_folders:%=$(srcdir)/%/*.$(type))))
+# make dist passes all names in one argument, which Linux limits to 128 KiB, so they must be short.
+EXTRA_DIST += $(patsubst $(srcdir)/%,%,\
+	$(wildcard $(foreach type,java mjs pml py sh,$(script_folders:%=$(srcdir)/%/*.$(type)))))
 EXTRA_DIST += $(patsubst %/pom.xml,%,$(wildcard $(srcdir)/tests/apps/*/pom.xml)) tests/apps/lambdas
 EXTRA_DIST += tests/lib/skip.h tests/sim/mutants.txt tests/timers.txt
 EXTRA_DIST += tools/tree/checkstyle.xml tools/tree/javascript

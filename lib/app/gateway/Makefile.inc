@@ -138,7 +138,7 @@ page_folder = $(srcdir)/%D%/page
 page_files = $(wildcard $(page_folder)/*.* $(page_folder)/*/*.*)
 nodist_%C%_libjsl_gateway_la_SOURCES = %D%/page_files.c proto/field_tables.gen.c
 CLEANFILES += %D%/page_files.c
-EXTRA_DIST += %D%/embed.sh %D%/openapi.in.json $(page_files)
+EXTRA_DIST += %D%/embed.sh %D%/openapi.in.json %D%/page
 
 proto/openapi.json: %D%/openapi.in.json
 %D%/page_files.c: %D%/embed.sh proto/openapi.json proto/jsl.schema.json proto/fields.js \

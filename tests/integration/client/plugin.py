@@ -97,6 +97,11 @@ class Routes(unittest.TestCase):
             self.assertEqual(api.with_token("").send("GET", path).status, 404, path)
         self.assertEqual(api.send("PUT", f"{FOLDER}/maven-metadata.xml", b"x").status, 405)
 
+    def test_the_host_of_a_function_has_no_repository(self) -> None:
+        plain, path = site.cluster.gateway.client, f"{FOLDER}/maven-metadata.xml"
+        self.assertIn(site.version, plain.ok("GET", path).text)
+        self.assertEqual(plain.retry("GET", path, Host="none.fn.localhost").status, 404)
+
     def test_the_console_has_the_lines_of_the_guide(self) -> None:
         script = (SOURCE / "lib/app/gateway/page/functions/plugin.js").read_text()
         script = script.replace("${url}", "https://jsl.example.org")

@@ -30,7 +30,8 @@ class Site:
         self.authority = self.dir / "certificate"
         create_certificate(self.dir, "localhost")
         (self.dir / "key").chmod(0o600)
-        secure = self.cluster.gateways[1]
+        plain, secure = self.cluster.gateways
+        plain.settings = 'functions-domain = "fn.localhost"'
         secure.http_host = LOOPBACK
         secure.settings = f'tls-cert = "{self.authority}" tls-key = "{self.dir / "key"}"'
         self.url = f"https://{secure.http}"

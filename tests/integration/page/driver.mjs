@@ -134,7 +134,7 @@ export const WITHOUT_CODEMIRROR = {
 export async function visit(page, view) {
 	await page.click(`nav a[href="#${view}"]`);
 	await sees(page, `#view-${view}`);
-	if (view !== "run") await sees(page, `#view-${view} :is(tbody tr, pre div)`);
+	if (view !== "run") await sees(page, `#view-${view} :is(tbody tr, pre div):visible`);
 }
 
 export const program = body =>

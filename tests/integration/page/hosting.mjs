@@ -251,6 +251,7 @@ await test("an administrator drains a machine, moves a volume, invites and creat
 	await pick(page, control(page, "Target"), `Worker ${worker}`);
 	await accept(page);
 	await sees(page, "#fn-volume", new RegExp(`on worker ${worker}.*ready`));
+	await sees(page, "#fn-files", "pages/");
 });
 
 await browser.close();

@@ -178,7 +178,9 @@ await test("a volume is added, resized, restored and exported, and outlives its 
 	await press(page, "Take a snapshot");
 	await sees(page, "#fn-snapshots", "On request");
 	await audit(page);
-	await page.locator("#fn-snapshots button").first().click();
+	// Data that a snapshot already has would not get another one.
+	await api("PUT", "volumes/diary/file?path=later.txt", "written later");
+	await page.locator("#fn-snapshots tr", { hasText: "On request" }).getByRole("button").first().click();
 	await accept(page);
 	await sees(page, "#fn-snapshots", "Before a restore or import");
 	const [archive] = await Promise.all([page.waitForEvent("download"), press(page, "Export")]);

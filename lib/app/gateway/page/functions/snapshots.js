@@ -19,7 +19,7 @@ const KINDS = {
 };
 const NONE = "No snapshots yet. The volume gets one regularly when its data has changed.";
 const RESTORE_EFFECTS =
-	"The instance restarts with the data of the snapshot, without any later change. The present data becomes a new snapshot for seven days.";
+	"The instance restarts with the data of the snapshot, without any later change. A snapshot keeps the present data for seven days.";
 const LOSS_EFFECTS =
 	"The volume is unavailable, so another worker gets the data of the snapshot. All later changes are lost. Switch the old machine off first.";
 

@@ -146,13 +146,19 @@ function rowsOf(volume) {
 
 /** @type {URLSearchParams | null} The files to show as soon as the volume can list them. */
 let wanted = null;
+let listedAt = "";
+let isOpen = false; // The first show() for a function comes before its directory is known.
 
-function openWanted() {
+/** The files are listed again when the volume has arrived on a worker, or has returned. */
+function showFiles() {
 	const { volume_status: volume } = current();
-	$("fn-files-card").hidden = !volume || ["creating", "unavailable"].includes(volume.state);
-	if (!wanted || $("fn-files-card").hidden) return;
-	openFiles(wanted);
-	wanted = null;
+	const isAway = !volume || ["creating", "moving", "unavailable"].includes(volume.state);
+	const place = isAway ? "" : `${volume.worker}`;
+	$("fn-files-card").hidden = isAway;
+	if (place && wanted) openFiles(wanted);
+	else if (place && place !== listedAt) refreshFiles();
+	if (place) wanted = null;
+	listedAt = place;
 }
 
 /** @type {Tab} */
@@ -168,11 +174,14 @@ export const volumeTab = {
 		$("fn-volume-actions").hidden = !volume;
 		$("fn-move-volume").hidden = !isAdmin();
 		showSnapshots(fn);
-		openWanted();
+		if (isOpen) showFiles();
 	},
 	open(query) {
-		wanted = query;
-		openWanted();
+		[wanted, isOpen] = [query, true];
+		showFiles();
+	},
+	reset() {
+		isOpen = false;
 	},
 };
 
