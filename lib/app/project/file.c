@@ -118,7 +118,7 @@ static char *normalize(const struct jsl_project_file *f, struct jsl_bytes text)
 			f, "", "the file contains a NUL byte; save it as UTF-8");
 		return NULL;
 	}
-	unix_text = malloc(text.len + 1);
+	unix_text = calloc(1, text.len + 1);
 	if (unix_text != NULL)
 		jsl_copy_with_unix_lines(text, unix_text);
 	else

@@ -50,6 +50,7 @@ DECISIONS: dict[str, tuple[set[str], Any]] = {
     "DELETE /jobs/{id}": (ANY_KEY, None),
     "POST /files": (ANY_KEY, None),
     "POST /grade-sheet": (DEPLOYERS, {}),
+    "POST /project": (DEPLOYERS, {"name": "notes", "artifact": "notes.jar"}),
     "POST /fn/{name}": (CALL, None),
     "POST /functions/{name}": (CALL, None),
     "POST /2015-03-31/functions/{name}/invocations": (CALL, None),
