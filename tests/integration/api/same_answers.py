@@ -38,6 +38,8 @@ INTENDED = [
     Intended("schedules in the list of fields", r"PUT /functions", r" schedules\b"),
     Intended("extract and class_archive in the list of fields", r"PUT /functions",
              r" extract class_archive\b"),
+    Intended("the addresses in the list of functions", r"GET /functions$",
+             r',"path":"/fn/\w+/","host":null'),
 ]
 
 
