@@ -325,11 +325,13 @@ class Deployments(InFolder):
             self.assertEqual(fate != "", "is kept" in run.err)
 
     def test_undeploy_says_what_stays(self) -> None:
-        for volume, text in [(described(has_password=True), "is kept.*\n.*password stays"),
-                             (VOLUME, "is kept.*\n.*password, it is deleted"),
-                             (described(state="deleting"), "logs\n$")]:
-            run = client("undeploy f", problem(400, "bad_request", "no task"), answer(b"", 204),
-                         volume=volume)
+        for volume, had_password, text in [
+                (described(has_password=True), True, "is kept.*\n.*password stays"),
+                (VOLUME, True, "is kept.*\n.*password is deleted"),
+                (VOLUME, False, "is kept.*\n$"),
+                (described(state="deleting"), True, "logs\n$")]:
+            run = client("undeploy f", problem(400, "bad_request", "no task"),
+                         answer({"has_password": had_password}), answer(b"", 204), volume=volume)
             self.assertRegex(run.err, text)
 
 

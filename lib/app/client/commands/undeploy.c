@@ -44,7 +44,18 @@ static bool confirm_loss(const char *name, const char *loss)
 	return false;
 }
 
-static void print_outcome(const struct client *c, const char *name, const char *loss)
+/* Only a volume can outlive the password that has protected it. */
+static bool protects_volume(const struct client *c, const char *name)
+{
+	json_auto_t *volume = client_volume_try_get(c, name);
+	jsl_autofree char *path = client_path("/functions/", name, "");
+	json_auto_t *function = volume != NULL ? client_try_get(c, path) : NULL;
+
+	return json_is_true(json_object_get(function, "has_password"));
+}
+
+static void print_outcome(const struct client *c, const char *name, const char *loss,
+			  bool was_protected)
 {
 	json_auto_t *volume = loss == NULL ? client_volume_try_get(c, name) : NULL;
 	const char *state = client_string(volume, "state", "deleting");
@@ -55,9 +66,11 @@ static void print_outcome(const struct client *c, const char *name, const char *
 	if (strcmp(state, "deleting") == 0 || strcmp(state, "unclaimed") == 0)
 		return;
 	client_volume_print_kept(name);
-	client_complain("%s", json_is_true(json_object_get(volume, "has_password"))
-				      ? "the function's password stays with the volume"
-				      : "if the function had a password, it is deleted");
+	if (json_is_true(json_object_get(volume, "has_password")))
+		client_complain("the function's password stays with the volume");
+	else if (was_protected) /* a cluster of 0.5 does not keep it */
+		client_complain("the function's password is deleted; set it again before "
+				"you publish the data");
 }
 
 static int undeploy(const struct client *c, const char *name, bool asks)
@@ -66,6 +79,7 @@ static int undeploy(const struct client *c, const char *name, bool asks)
 		client_path("/functions/", name, "/results?sources=false");
 	client_autoreply struct client_reply reply = {0};
 	jsl_autofree char *loss = NULL;
+	bool was_protected;
 	int r;
 
 	if (path == NULL)
@@ -77,9 +91,10 @@ static int undeploy(const struct client *c, const char *name, bool asks)
 	loss = describe_results(&reply);
 	if (asks && loss != NULL && !confirm_loss(name, loss))
 		return EXIT_FAILURE;
+	was_protected = loss == NULL && protects_volume(c, name);
 	r = client_delete(c, "/functions/", name);
 	if (r == 0)
-		print_outcome(c, name, loss);
+		print_outcome(c, name, loss, was_protected);
 	return r;
 }
 
