@@ -498,15 +498,19 @@ START_TEST(a_callback_may_free_the_node)
 }
 END_TEST
 
-static unsigned n_slow, n_slow_at_timer;
+static unsigned n_slow, n_slow_at_poll;
+static int idle_pipe[2];
 
 static void note_slow(evutil_socket_t fd, short what, void *arg)
 {
 	(void)fd, (void)what, (void)arg;
-	n_slow_at_timer = n_slow;
+	n_slow_at_poll = n_slow;
 }
 
-/* Takes 1 ms. The first call sets a timer for the next pass of the loop. */
+/*
+ * Takes 1 ms. The first call waits for the next poll of the loop. A timer could come much
+ * later, because libevent reads a coarse clock.
+ */
 static void end_slowly(void *arg, const struct jsl_node_reply *reply)
 {
 	uint64_t until_us = jsl_now_us() + 1000;
@@ -515,14 +519,14 @@ static void end_slowly(void *arg, const struct jsl_node_reply *reply)
 	while (jsl_now_us() < until_us)
 		continue;
 	if (n_slow++ == 0)
-		event_base_once(base, -1, EV_TIMEOUT, note_slow, NULL,
-				&(struct timeval){0, 1});
+		event_base_once(base, idle_pipe[1], EV_WRITE, note_slow, NULL, NULL);
 }
 
 START_TEST(slow_callbacks_let_the_loop_run)
 {
 	enum { BURST = 50 };
 
+	ck_assert_int_eq(pipe(idle_pipe), 0);
 	start_two(false);
 	for (int i = 0; i < BURST; i++)
 		ck_assert_int_eq(jsl_node_request(members[ASKER].node, SERVER + 1, NULL,
@@ -531,8 +535,8 @@ START_TEST(slow_callbacks_let_the_loop_run)
 	RUN_UNTIL(base, members[SERVER].arrived == BURST);
 	jsl_node_free(members[SERVER].node); /* all requests end at once */
 	members[SERVER].node = NULL;
-	RUN_UNTIL(base, n_slow == BURST && n_slow_at_timer != 0);
-	ck_assert_uint_le(n_slow_at_timer, 10);
+	RUN_UNTIL(base, n_slow == BURST && n_slow_at_poll != 0);
+	ck_assert_uint_le(n_slow_at_poll, 10);
 	stop_all();
 }
 END_TEST
