@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* From a validated change to its commit; see releases.h. */
+/*
+ * From a validated change to its commit; see releases.h. Begin with jsl_store__propose()
+ * and roll_out() at the end of this file, which show a release from top to bottom.
+ */
 
 #include <inttypes.h>
 #include <string.h>
@@ -280,9 +283,12 @@ static void refuse_without_worker(struct jsl_store *s, struct jsl_store_waiter *
 			  "or a setting that this version needs");
 }
 
-/* An older version has started before, so only a deployment insists on a check. */
-static void decide(struct jsl_store *s, struct jsl_store_waiter *w,
-		   const struct jsl_store_proposal *p)
+/*
+ * Returns false after a refusal. An older version has started before, so only a
+ * deployment insists on a candidate.
+ */
+static bool check_candidates(struct jsl_store *s, struct jsl_store_waiter *w,
+			     const struct jsl_store_proposal *p)
 {
 	const struct jsl_store_candidate *failed =
 		jsl_store__rollout_find(w->rollout, JSL_ROLLOUT_FAILED);
@@ -308,51 +314,50 @@ static void decide(struct jsl_store *s, struct jsl_store_waiter *w,
 			       : unplaced->endpoint->newest))
 		refuse_unplaced(s, w, unplaced);
 	else
-		commit(s, w, p);
+		return true;
+	return false;
 }
 
-static bool open_rollout(struct jsl_store *s, struct jsl_store_waiter *w,
-			 const struct jsl_store_proposal *p, bool starts)
+/* Notes the state of the function and its owner, whose change serves the RPC again. */
+static bool join_queue(struct jsl_store *s, struct jsl_store_waiter *w,
+		       const struct jsl_store_proposal *p,
+		       const struct revisions *revisions)
 {
-	if (!jsl_store__rollout_open(s, w, &p->command, starts && p->request != NULL))
-		return false;
-	if (p->request != NULL && JSL_RULE(S40_FILES))
-		jsl_store__pin_files(s, &w->rollout->pins, w->owner, p->request, p->base);
-	return true;
-}
-
-/* A forced change gets here only to wait for its new volume. */
-static void roll_out(struct jsl_store *s, struct jsl_store_waiter *w,
-		     const struct jsl_store_proposal *p,
-		     const struct revisions *revisions)
-{
-	bool forced = is_forced(w, &p->command);
-	bool has_turn = forced || jsl_store__has_turn(s, w->rollout, &p->command);
-	bool starts = has_turn && !forced && !jsl_store_is_clone(w->rpc) &&
-		      !only_pauses(s, p, &revisions->settings.settings);
+	bool is_charged = revisions->n > 0 && !w->rpc->has_filled && p->request != NULL;
 	struct jsl_store_rollout *r;
 
-	if (w->rollout == NULL && has_turn && revisions->n == 0) {
-		commit(s, w, p);
-		return;
+	if (w->rollout == NULL) {
+		if (!jsl_store__rollout_open(s, w, &p->command, is_charged))
+			return false;
+		if (p->request != NULL && JSL_RULE(S40_FILES))
+			jsl_store__pin_files(s, &w->rollout->pins, w->owner, p->request,
+					     p->base);
 	}
-	if (w->rollout == NULL &&
-	    !open_rollout(s, w, p, revisions->n > 0 && !w->rpc->has_filled))
-		return;
 	r = w->rollout;
 	r->changed_in = jsl_changes_of(&s->state, p->command.name)->changed_in;
 	r->owner = p->owner->key->number;
 	r->owner_limits = jsl_limits_merge(p->owner->key->limits, NULL);
 	r->owner_has_hosting = jsl_endpoint_has_hosting(p->owner);
-	if (has_turn && p->command.volume != NULL &&
-	    (!jsl_store__volume_is_ready(s, w, &revisions->of[0]) ||
-	     jsl_store__awaits_data(s, w, p->command.volume)))
-		return;
-	jsl_store__rollout_start(s, r, revisions->of, starts ? revisions->n : 0);
-	if (has_turn && jsl_store__rollout_is_decided(r))
-		decide(s, w, p);
-	else
-		jsl_store__await_news(s, w, &s->session.rollouts.waiters);
+	return true;
+}
+
+/* Returns false if @w waits or is refused. A clone also waits for its data (S53). */
+static bool prepare_volume(struct jsl_store *s, struct jsl_store_waiter *w,
+			   const struct jsl_store_proposal *p,
+			   const struct revisions *revisions)
+{
+	return p->command.volume == NULL ||
+	       (jsl_store__volume_is_ready(s, w, &revisions->of[0]) &&
+		!jsl_store__awaits_data(s, w, p->command.volume));
+}
+
+/* A forced change has a rollout only to wait for its new volume. */
+static bool needs_candidates(struct jsl_store *s, const struct jsl_store_waiter *w,
+			     const struct jsl_store_proposal *p,
+			     const struct revisions *revisions)
+{
+	return !is_forced(w, &p->command) && !jsl_store_is_clone(w->rpc) &&
+	       !only_pauses(s, p, &revisions->settings.settings);
 }
 
 /* A gateway of 0.3 would neither wait for an alias move nor know the codes of its
@@ -368,6 +373,49 @@ static bool skips_rollout(const struct jsl_state *st, const struct jsl_store_wai
 		return w->from->format < JSL_STORE_FORMAT_0_4;
 	return !c->has_request && !c->restarts &&
 	       !(w->rpc->merge && c->settings != NULL && c->settings->n_env > 0);
+}
+
+/* ---- a release, from top to bottom ---- */
+
+/*
+ * Before this, the gateway has had the code compiled (gateway/functions/deploy.h), and
+ * api/functions.c has validated the request. Each step that has to wait parks the RPC.
+ * When it is woken, it runs from the top again, and passes the steps that are done.
+ */
+static void roll_out(struct jsl_store *s, struct jsl_store_waiter *w,
+		     const struct jsl_store_proposal *p,
+		     const struct revisions *revisions)
+{
+	bool has_turn = is_forced(w, &p->command) ||
+			jsl_store__has_turn(s, w->rollout, &p->command);
+	bool starts = has_turn && needs_candidates(s, w, p, revisions);
+
+	if (w->rollout == NULL && has_turn && revisions->n == 0) {
+		commit(s, w, p); /* a program has no instances */
+		return;
+	}
+	/* 1. Wait behind the earlier changes of the function (S42). */
+	if (!join_queue(s, w, p, revisions))
+		return;
+	/* 2. Have its volume created on a worker, or wait until that is available. */
+	if (has_turn && !prepare_volume(s, w, p, revisions))
+		return;
+	/* 3. Workers start candidates, which get no calls (pool/release/candidates.c).
+	 * With a volume, the data is copied and the old instance stops first
+	 * (volumes/arbiter.h). */
+	jsl_store__rollout_start(s, w->rollout, revisions->of, starts ? revisions->n : 0);
+	if (!has_turn || !jsl_store__rollout_is_decided(w->rollout)) {
+		jsl_store__await_news(s, w, &s->session.rollouts.waiters);
+		return;
+	}
+	/* 4. If a candidate has failed, refuse the change. The workers then stop the
+	 * others, and a volume gets its earlier data back. */
+	if (!check_candidates(s, w, p))
+		return;
+	/* 5. Commit. The workers adopt the candidates when they learn of the version, and
+	 * the reply waits until the gateways know it too (leader/propagation.h). The old
+	 * instances finish their calls and stop (W9). */
+	commit(s, w, p);
 }
 
 void jsl_store__propose(struct jsl_store *s, struct jsl_store_waiter *w,
