@@ -436,8 +436,6 @@ void jsl_cluster__op_result(struct jsl_cluster *c, const struct jsl_op *m);
 void jsl_cluster__server_advance(struct jsl_cluster *c);
 
 /* links.c */
-struct jsl_cluster_hello jsl_cluster__make_hello(const struct jsl_cluster *c,
-						 bool leading);
 /* Starts to check whether the leader's process has ended (R13). */
 void jsl_cluster__check_leader(struct jsl_cluster *c);
 void jsl_cluster__connect_leader(struct jsl_cluster *c);

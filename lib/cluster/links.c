@@ -125,8 +125,7 @@ static void check_timer(struct jsl_cluster *c)
 	try_leader(c);
 }
 
-struct jsl_cluster_hello jsl_cluster__make_hello(const struct jsl_cluster *c,
-						 bool leading)
+static struct jsl_cluster_hello make_hello(const struct jsl_cluster *c, bool leading)
 {
 	return (struct jsl_cluster_hello){
 		.node = c->self,
@@ -356,7 +355,7 @@ static void incoming_hello(struct jsl_cluster *c, uint64_t link,
 {
 	bool waits = must_vote_first(c, hello);
 	struct jsl_cluster_link *l = waits ? NULL : add_link(c, link, hello);
-	struct jsl_cluster_hello answer = jsl_cluster__make_hello(c, l != NULL);
+	struct jsl_cluster_hello answer = make_hello(c, l != NULL);
 
 	c->io->send_hello(c->arg, link, &answer);
 	if (l != NULL && l->journal) {
@@ -427,7 +426,7 @@ void jsl_cluster__links_deinit(struct jsl_cluster *c)
 
 void jsl_cluster__link_open(struct jsl_cluster *c, uint64_t link)
 {
-	struct jsl_cluster_hello hello = jsl_cluster__make_hello(c, false);
+	struct jsl_cluster_hello hello = make_hello(c, false);
 
 	/* Without a flag, the link is for the queue. */
 	hello.journal = link == c->journal_link.id;

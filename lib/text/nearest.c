@@ -86,12 +86,3 @@ void jsl_nearest_offer(struct jsl_nearest *nearest, const char *name)
 		nearest->distance = distance;
 	}
 }
-
-const char *jsl_nearest_of(const char *word, const char *const *names, size_t n)
-{
-	struct jsl_nearest nearest = {.word = word};
-
-	for (size_t i = 0; i < n; i++)
-		jsl_nearest_offer(&nearest, names[i]);
-	return nearest.name;
-}

@@ -19,7 +19,4 @@ struct jsl_nearest {
 /** Keep @name if it resembles the word more than the names offered before. */
 void jsl_nearest_offer(struct jsl_nearest *nearest, const char *name);
 
-/** The nearest of @n @names (borrowed), or NULL if none resembles @word. */
-const char *jsl_nearest_of(const char *word, const char *const *names, size_t n);
-
 #endif

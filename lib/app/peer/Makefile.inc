@@ -52,7 +52,6 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/machines/answers.c %D%/machines/answers.h \
 	%D%/machines/channel.c %D%/machines/channel.h \
 	%D%/machines/enroll.c %D%/machines/enroll.h \
-	%D%/machines/fingerprints.c %D%/machines/fingerprints.h \
 	%D%/machines/install.c %D%/machines/install.h \
 	%D%/machines/port.c %D%/machines/port.h \
 	%D%/machines/pull.c \

@@ -12,13 +12,15 @@
 #include <jsl/err.h>
 
 #include "app/peer/machines/answers.h"
-#include "app/peer/machines/fingerprints.h"
 #include "app/peer/machines/port.h"
+#include "app/peer/machines/shared.h"
 #include "app/store/model/machines.h"
+#include "base/big_endian.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/util.h"
+#include "io/hash.h"
 #include "io/listener.h"
 #include "io/udp.h"
 #include "protocol/echo.h"
@@ -30,6 +32,18 @@
 
 _Static_assert(JSL_NODE_SECRETS_MAX + JSL_INVITATIONS_MAX <= JSL_IO_TLS_KEYS_MAX,
 	       "each secret and each invitation has a key");
+
+#define FINGERPRINT_NAME_MAX 64
+
+/* The names and hashes of what this machine shares, which the leader compares (M7). */
+struct fingerprints {
+	Store__Fingerprint *list[2 * SHARED_ITEMS_MAX];
+	size_t n;
+	struct fingerprint {
+		Store__Fingerprint message;
+		char name[FINGERPRINT_NAME_MAX];
+	} of[2 * SHARED_ITEMS_MAX];
+};
 
 struct enroll_port {
 	struct daemon_node *owner;
@@ -198,6 +212,39 @@ static int listen_at(struct enroll_port *p, const struct jsl_addr *addr)
 	return r;
 }
 
+/* Returns the space for its name. */
+static char *add_fingerprint(struct fingerprints *f, const void *data, size_t len)
+{
+	struct fingerprint *next = &f->of[f->n];
+	uint8_t hash[JSL_IO_SHA256_LEN] = {0};
+
+	(void)jsl_io_sha256(data, len, hash);
+	store__fingerprint__init(&next->message);
+	next->message.name = next->name;
+	next->message.hash = jsl_get_be64(hash);
+	f->list[f->n++] = &next->message;
+	return next->name;
+}
+
+static void take_fingerprints(struct fingerprints *f, const Enroll__Shared *shared)
+{
+	f->n = 0;
+	for (size_t i = 0; i < shared->n_settings; i++) {
+		const char *section = shared->settings[i],
+			   *key = strchr(section, '.') + 1;
+
+		snprintf(add_fingerprint(f, section, strlen(section)),
+			 FINGERPRINT_NAME_MAX, "%.*s { %.*s }", (int)(key - section) - 1,
+			 section, (int)strcspn(key, "="), key);
+	}
+	for (size_t i = 0; i < shared->n_files; i++) {
+		const Enroll__File *file = shared->files[i];
+
+		snprintf(add_fingerprint(f, file->data.data, file->data.len),
+			 FINGERPRINT_NAME_MAX, "the file %s", file->name);
+	}
+}
+
 static void read_files(struct enroll_port *p)
 {
 	const struct jsl_conf *conf = p->owner->daemon->conf;
@@ -216,7 +263,7 @@ static void read_files(struct enroll_port *p)
 	for (p->n_secrets = 0; p->n_secrets < secrets.n; p->n_secrets++)
 		if (channel_key(&p->keys[p->n_secrets], secrets.items[p->n_secrets]) < 0)
 			break;
-	fingerprints_take(&p->fingerprints, shared);
+	take_fingerprints(&p->fingerprints, shared);
 	jsl_conf_secrets_deinit(&secrets);
 	shared_free(shared);
 }
