@@ -5,6 +5,7 @@ lib_libjsl_internal_la_SOURCES += \
 	%D%/cleanup.h \
 	%D%/clock.h \
 	%D%/err.c \
+	%D%/file.c %D%/file.h \
 	%D%/format.c %D%/format.h \
 	%D%/heap.h \
 	%D%/layout.c \
@@ -24,6 +25,7 @@ lib_libjsl_internal_la_SOURCES += \
 noinst_LTLIBRARIES += %D%/libjsl-base.la
 %C%_libjsl_base_la_SOURCES = \
 	%D%/dev_marker.h \
+	%D%/file.c \
 	%D%/format.c \
 	%D%/log.c \
 	%D%/map.c \

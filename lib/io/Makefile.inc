@@ -31,7 +31,8 @@ lib_libjsl_internal_la_SOURCES += \
 # Beside the library, so that libraries of two architectures can be installed.
 writerdir = $(pkglibdir)
 writer_PROGRAMS = %D%/jsl-writer
-%C%_jsl_writer_SOURCES = %D%/writer/jsl-writer.c %D%/file.c %D%/writer_proto.h
+%C%_jsl_writer_SOURCES = %D%/writer/jsl-writer.c %D%/file.c %D%/writer_proto.h lib/base/file.c
+%C%_jsl_writer_CFLAGS = $(AM_CFLAGS)
 %C%_jsl_writer_LDADD =
 
 # For the enrollment port of jsl-peer. libjsl.so hides these functions, so the peer gets a copy.

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <linux/fs.h>
 #include <linux/magic.h>
+#include <stdint.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/vfs.h>
@@ -14,40 +15,10 @@
 #include "base/cleanup.h"
 #include "io/file.h"
 
-int jsl_io_file_read(int fd, void *data, size_t len, uint64_t at, size_t *ret_len)
-{
-	for (*ret_len = 0; *ret_len < len;) {
-		ssize_t n = pread(fd, (char *)data + *ret_len, len - *ret_len,
-				  (off_t)(at + *ret_len));
-
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n <= 0)
-			return n < 0 ? -errno : 0;
-		*ret_len += (size_t)n;
-	}
-	return 0;
-}
-
 /* File systems use the last two for a wrong checksum and for a broken structure. */
 bool jsl_io_file_is_damage(int err)
 {
 	return err == -EIO || err == -ENODATA || err == -EBADMSG || err == -EUCLEAN;
-}
-
-int jsl_io_file_write(int fd, const void *data, size_t len, uint64_t at)
-{
-	for (size_t done = 0; done < len;) {
-		ssize_t n = pwrite(fd, (const char *)data + done, len - done,
-				   (off_t)(at + done));
-
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n <= 0)
-			return n < 0 ? -errno : -EIO;
-		done += (size_t)n;
-	}
-	return 0;
 }
 
 static bool has_moving_flags(int fd, int *ret_flags)

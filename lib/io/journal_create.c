@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "io/file.h"
 #include "io/journal_disk.h"
 #include "io/journal_names.h"
@@ -43,11 +44,11 @@ static int write_snapshot(int dir_fd, const struct jsl_journal_snapshot *s)
 		return r;
 	tail_len = jsl_journal_snapshot_encode(
 		s, salt, jsl_journal_snapshot_check_all(salt, state, len), head, tail);
-	r = jsl_io_file_write(fd, head, sizeof(head), 0);
+	r = jsl_file_write_at(fd, head, sizeof(head), 0);
 	if (r == 0)
-		r = jsl_io_file_write(fd, state, len, sizeof(head));
+		r = jsl_file_write_at(fd, state, len, sizeof(head));
 	if (r == 0)
-		r = jsl_io_file_write(fd, tail, tail_len, sizeof(head) + len);
+		r = jsl_file_write_at(fd, tail, tail_len, sizeof(head) + len);
 	return r == 0 && fsync(fd) < 0 ? -errno : r;
 }
 
@@ -61,7 +62,7 @@ static int write_first_file(int dir_fd, struct jsl_journal_position at)
 	if (r < 0)
 		return r;
 	jsl_journal_file_encode(&f, head);
-	r = jsl_io_file_write(fd, head, sizeof(head), 0);
+	r = jsl_file_write_at(fd, head, sizeof(head), 0);
 	return r == 0 && fsync(fd) < 0 ? -errno : r;
 }
 

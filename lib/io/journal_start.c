@@ -16,6 +16,7 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/rule.h"
 #include "io/damaged.h"
 #include "io/file.h"
@@ -61,7 +62,7 @@ static int read_file(int dir_fd, const char *name, struct image *ret_i)
 		return -ENOMEM;
 	*ret_i = (struct image){.data = pages, .size = (size_t)st.st_size + 1};
 	return err < 0 ? err
-		       : jsl_io_file_read(fd, pages, ret_i->size - 1, 0, &ret_i->len);
+		       : jsl_file_read_at(fd, pages, ret_i->size - 1, 0, &ret_i->len);
 }
 
 static int compare_files(const void *a, const void *b)
@@ -232,7 +233,7 @@ static int write_log(struct jsl_io_journal *j, const struct jsl_journal__log *lo
 	int r = fd < 0 ? -errno : jsl_io_journal__next_file(j, log->base, head);
 
 	if (r == 0)
-		r = jsl_io_file_write(fd, head, sizeof(head), 0);
+		r = jsl_file_write_at(fd, head, sizeof(head), 0);
 	while (r == 0 && j->next <= last) {
 		size_t n = jsl_journal__log_batch(log, j->next, last, JSL_JOURNAL_PIECE),
 		       len;
@@ -240,7 +241,7 @@ static int write_log(struct jsl_io_journal *j, const struct jsl_journal__log *lo
 		jsl_autofree uint8_t *data = jsl_io_journal__next_batch(
 			j, j->next, jsl_journal__log_get(log, j->next), n, &len);
 
-		r = data == NULL ? -ENOMEM : jsl_io_file_write(fd, data, len, at);
+		r = data == NULL ? -ENOMEM : jsl_file_write_at(fd, data, len, at);
 	}
 	return r == 0 && fsync(fd) < 0 ? -errno : r;
 }

@@ -16,6 +16,7 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/rule.h"
 #include "io/file.h"
 #include "io/lock.h"
@@ -50,28 +51,10 @@ struct jsl_io_record {
 	struct jsl_journal_flags flags; /* the same */
 };
 
-static int sync_parent(const char *path)
-{
-	char parent[PATH_MAX];
-	char *slash;
-	jsl_autoclose int fd = -1;
-
-	snprintf(parent, sizeof(parent), "%s", path);
-	slash = strrchr(parent, '/');
-	if (slash == NULL)
-		strcpy(parent, ".");
-	else
-		slash[slash == parent] = '\0';
-	fd = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (fd < 0 || fsync(fd) < 0)
-		return -errno;
-	return 0;
-}
-
 static int make_dir(const char *path)
 {
 	if (mkdir(path, 0700) == 0)
-		return sync_parent(path);
+		return jsl_file_sync_parent(AT_FDCWD, path);
 	return errno == EEXIST ? 0 : -errno;
 }
 
@@ -115,7 +98,7 @@ static int load_slot(struct jsl_io_record *r, unsigned i)
 	uint8_t slot[JSL_IO_RECORD_SLOT] = {0};
 	struct jsl_io_record_slot found;
 	size_t len;
-	int err = jsl_io_file_read(r->fd, slot, sizeof(slot), i * sizeof(slot), &len);
+	int err = jsl_file_read_at(r->fd, slot, sizeof(slot), i * sizeof(slot), &len);
 
 	if (err == 0 && memcmp(slot, blank, sizeof(slot)) == 0)
 		return BLANK;
@@ -286,11 +269,11 @@ int jsl_io_record_flaw(const struct jsl_io_record *r)
 static int write_slot(int fd, unsigned i, const uint8_t *slot)
 {
 	uint64_t at = (uint64_t)i * JSL_IO_RECORD_SLOT;
-	int err = jsl_io_file_write(fd, slot, JSL_IO_RECORD_SLOT, at);
+	int err = jsl_file_write_at(fd, slot, JSL_IO_RECORD_SLOT, at);
 
 	if (err < 0)
 		return err;
-	return jsl_io_file_write(fd, slot, JSL_IO_RECORD_SLOT, at + JSL_IO_RECORD_COPY);
+	return jsl_file_write_at(fd, slot, JSL_IO_RECORD_SLOT, at + JSL_IO_RECORD_COPY);
 }
 
 /* Every block is written now, so that later saves need no room. */
@@ -301,31 +284,27 @@ static int fill(int fd, const uint8_t *slot)
 
 	jsl_io_file_fix_place(fd);
 	err = write_slot(fd, 0, slot);
-	if (err == 0)
-		err = write_slot(fd, 1, blank);
-	return err == 0 && fsync(fd) < 0 ? -errno : err;
+	return err < 0 ? err : write_slot(fd, 1, blank);
 }
 
 /* Writes a new file with this one record, and renames it. */
 static int create(struct jsl_io_record *r, const uint8_t *slot)
 {
-	jsl_autoclose int fd = -1;
-	int err;
+	jsl_autodraft struct jsl_draft draft = JSL_DRAFT_INIT;
+	int err = jsl_draft_init(&draft, r->dir_fd, RECORD_TEMP, 0600);
 
-	(void)unlinkat(r->dir_fd, RECORD_TEMP, 0);
-	fd = openat(r->dir_fd, RECORD_TEMP, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	err = fd < 0 ? -errno : fill(fd, slot);
-	if (err == 0 && renameat(r->dir_fd, RECORD_TEMP, r->dir_fd, RECORD_NAME) < 0)
-		err = -errno;
-	if (err < 0) {
-		(void)unlinkat(r->dir_fd, RECORD_TEMP, 0);
+	if (err == 0)
+		err = fill(draft.fd, slot);
+	if (err < 0)
 		return err;
-	}
+	err = jsl_draft_commit(&draft, RECORD_NAME, JSL_DRAFT_DURABLE);
+	if (draft.path != NULL)
+		return err;
 	jsl_io_close(&r->fd);
-	r->fd = jsl_steal_fd(&fd);
+	r->fd = jsl_steal_fd(&draft.fd);
 	r->slot = 0;
-	if (fsync(r->dir_fd) < 0)
-		r->failed = -errno;
+	if (err < 0)
+		r->failed = err;
 	return r->failed;
 }
 

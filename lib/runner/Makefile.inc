@@ -126,7 +126,7 @@ pkglibexec_PROGRAMS += %D%/jsl-box
 	%D%/box/instance.c %D%/box/measure.c %D%/box/report.c %D%/box/sweep.c \
 	%D%/box/filter_volume.c %D%/box/keep.c %D%/box/pause.c %D%/box/syncs.c \
 	%D%/box/volume.c %D%/box/capture.c %D%/box/hold.c %D%/box/pin.c \
-	%D%/box/collect.c %D%/box/fingerprint.c lib/base/siphash.c \
+	%D%/box/collect.c %D%/box/fingerprint.c lib/base/file.c lib/base/siphash.c \
 	%D%/box/memory_files.c %D%/box/pids.c \
 	%D%/box/filter_sockets.c %D%/box/network.c %D%/box/routes.c %D%/box/box.h %D%/box/box_proto.h
 %C%_jsl_box_CFLAGS = $(JSL_CFLAGS) $(SECCOMP_CFLAGS)

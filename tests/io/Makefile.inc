@@ -88,6 +88,8 @@ c_tests += %D%/test_volume_routes
 c_tests += %D%/test_function_logs
 %C%_test_function_logs_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_test_function_logs_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=write,--wrap=jsl_disk_measure_dir
+c_tests += %D%/test_file
+%C%_test_file_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fsync,--wrap=renameat
 c_tests += %D%/test_disk
 %C%_test_disk_LDADD = lib/app/disk/libjsl-disk.la $(LDADD)
 %C%_test_disk_LDFLAGS = $(AM_LDFLAGS) \

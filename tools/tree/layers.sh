@@ -118,7 +118,7 @@ function check_tree(h,   target) {
 		return
 	}
 	if (!(("lib/" h) in known)) { bad(h ": no such header under lib/"); return }
-	if (h == "base/clock.h" && has(libs[folder], "pure")) bad(folder " is pure and may not read a clock")
+	if (h ~ /^base\/(clock|file)\.h$/ && has(libs[folder], "pure")) bad(folder " is pure and may not include " h)
 	if (dirname in rank && target in rank && whole[dirname] == whole[target]) {
 		if (rank[target] > rank[dirname]) bad(dirname " may not include " h)
 	} else if (row("lib/" h) != folder && !allows(folders[folder], h))

@@ -22,6 +22,7 @@
 #include "app/daemon/conf_int.h"
 #include "app/http/http.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/utf8.h"
 #include "text/credential.h"
 
@@ -32,34 +33,14 @@ static_assert(JSL_NODE_SECRETS_MAX <= JSL_HTTP_TOKENS_MAX &&
 static int read_all(const char *path, bool private, size_t max, char **ret_text,
 		    size_t *ret_len)
 {
-	jsl_autoclose int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-	jsl_autofree char *text = NULL;
 	struct stat st;
-	size_t n = 0;
+	jsl_autoclose int fd = jsl_file_open_regular(path, &st);
 
-	if (fd < 0 || fstat(fd, &st) < 0)
-		return -errno;
-	if (!S_ISREG(st.st_mode))
-		return S_ISDIR(st.st_mode) ? -EISDIR : -ENXIO;
+	if (fd < 0)
+		return fd;
 	if (private && (st.st_mode & (S_IRWXG | S_IRWXO)) != 0)
 		return -EPERM;
-	if ((uint64_t)st.st_size > max)
-		return -EFBIG;
-	text = calloc(1, max + 1);
-	if (text == NULL)
-		return -ENOMEM;
-	while (n < max) {
-		ssize_t r = read(fd, text + n, max - n);
-
-		if (r < 0)
-			return -errno;
-		if (r == 0)
-			break;
-		n += (size_t)r;
-	}
-	*ret_text = jsl_steal(&text);
-	*ret_len = n;
-	return 0;
+	return jsl_file_read_all(fd, max, ret_text, ret_len);
 }
 
 /* Turn UTF-16, which begins with its byte-order mark, into UTF-8. */

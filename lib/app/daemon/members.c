@@ -10,6 +10,7 @@
 
 #include "app/daemon/members.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/format.h"
 #include "base/util.h"
 
@@ -44,11 +45,18 @@ static void add_to_hash(void *arg, uint64_t id, const struct jsl_addr *addr)
 	*hash = jsl_store_hash(*hash ^ id, addr, sizeof(*addr));
 }
 
+struct writing {
+	int fd, err;
+};
+
 static void write_line(void *arg, uint64_t id, const struct jsl_addr *addr)
 {
+	struct writing *w = arg;
 	char text[JSL_ADDR_STR_MAX];
 
-	fprintf(arg, "%" PRIu64 " %s\n", id, jsl_addr_str(addr, text));
+	if (w->err == 0 &&
+	    dprintf(w->fd, "%" PRIu64 " %s\n", id, jsl_addr_str(addr, text)) < 0)
+		w->err = -errno;
 }
 
 static void each_recorded(const Store__Machines *all, jsl_members_fn fn, void *arg)
@@ -64,19 +72,19 @@ static void each_recorded(const Store__Machines *all, jsl_members_fn fn, void *a
 int jsl_members_save(const char *data_dir, uint64_t self, const Store__Machines *all)
 {
 	jsl_autofree char *path = jsl_format(PATH_FORMAT, data_dir, self);
-	jsl_autofree char *draft = jsl_format(PATH_FORMAT ".new", data_dir, self);
+	jsl_autofree char *temporary = jsl_format(PATH_FORMAT ".new", data_dir, self);
 	uint64_t stored = 0, wanted = 0;
-	FILE *f;
+	jsl_autodraft struct jsl_draft draft = JSL_DRAFT_INIT;
+	struct writing w;
 
-	if (path == NULL || draft == NULL)
+	if (path == NULL || temporary == NULL)
 		return -ENOMEM;
 	jsl_members_each(data_dir, self, add_to_hash, &stored);
 	each_recorded(all, add_to_hash, &wanted);
 	if (stored == wanted)
 		return 0;
-	f = fopen(draft, "we");
-	if (f == NULL)
-		return -errno;
-	each_recorded(all, write_line, f);
-	return fclose(f) == 0 && rename(draft, path) == 0 ? 0 : -errno;
+	w.err = jsl_draft_init(&draft, AT_FDCWD, temporary, 0666);
+	w.fd = draft.fd;
+	each_recorded(all, write_line, &w);
+	return w.err < 0 ? w.err : jsl_draft_commit(&draft, path, JSL_DRAFT_UNSYNCED);
 }

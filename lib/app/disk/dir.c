@@ -14,15 +14,21 @@
 
 #include "app/disk/disk_int.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 
 #define PARTS "/parts"
 
-bool jsl_disk__fail(struct jsl_disk__error *e, const char *doing)
+bool jsl_disk__fail_with(struct jsl_disk__error *e, int err, const char *doing)
 {
 	if (e->err == 0)
-		*e = (struct jsl_disk__error){.err = errno == EDQUOT ? -ENOSPC : -errno,
+		*e = (struct jsl_disk__error){.err = err == -EDQUOT ? -ENOSPC : err,
 					      .doing = doing};
 	return false;
+}
+
+bool jsl_disk__fail(struct jsl_disk__error *e, const char *doing)
+{
+	return jsl_disk__fail_with(e, -errno, doing);
 }
 
 bool jsl_disk__mismatch(struct jsl_disk__error *e)
@@ -54,20 +60,19 @@ static const char *parent_of(const char *dir, char path[JSL_DISK_PATH_MAX])
 }
 
 /* Some file systems cannot sync a directory, and need no such sync. */
+static bool check_sync(int err, struct jsl_disk__error *e)
+{
+	return err == 0 || err == -EINVAL || jsl_disk__fail_with(e, err, "sync");
+}
+
 bool jsl_disk__sync_dir(const char *dir, struct jsl_disk__error *e)
 {
-	jsl_autoclose int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-	if (fd < 0 || (fsync(fd) < 0 && errno != EINVAL))
-		return jsl_disk__fail(e, "sync");
-	return true;
+	return check_sync(jsl_file_sync_dir(AT_FDCWD, dir), e);
 }
 
 bool jsl_disk__sync_parent(const char *dir, struct jsl_disk__error *e)
 {
-	char path[JSL_DISK_PATH_MAX];
-
-	return jsl_disk__sync_dir(parent_of(dir, path), e);
+	return check_sync(jsl_file_sync_parent(AT_FDCWD, dir), e);
 }
 
 static void remove_parts(const struct jsl_disk *d)

@@ -102,6 +102,8 @@ void jsl_disk__name_part(struct jsl_task *task);
 
 /** Keep errno in @e, unless it has an error already. */
 bool jsl_disk__fail(struct jsl_disk__error *e, const char *doing);
+/** Likewise, with @err in place of -errno. */
+bool jsl_disk__fail_with(struct jsl_disk__error *e, int err, const char *doing);
 bool jsl_disk__mismatch(struct jsl_disk__error *e);
 const char *jsl_disk__part_path(const struct jsl_disk *d, uint64_t part,
 				char ret_path[JSL_DISK_PATH_MAX]);

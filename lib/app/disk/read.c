@@ -11,6 +11,7 @@
 
 #include "app/disk/disk_int.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/util.h"
 
 struct read {
@@ -31,16 +32,11 @@ uint64_t jsl_disk__mtime_ns(int fd)
 /* Returns false with errno. A file that ends before its size is damaged. */
 static bool read_all(int fd, uint8_t *to, size_t len, uint64_t offset)
 {
-	for (size_t done = 0; done < len;) {
-		ssize_t n = pread(fd, to + done, len - done, (off_t)(offset + done));
+	size_t done;
+	int err = jsl_file_read_at(fd, to, len, offset, &done);
 
-		if (n == 0)
-			errno = EBADMSG;
-		if (n <= 0)
-			return false;
-		done += (size_t)n;
-	}
-	return true;
+	errno = err < 0 ? -err : EBADMSG;
+	return done == len;
 }
 
 static bool run_read(struct jsl_task *task)

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "app/disk/disk_int.h"
+#include "base/file.h"
 
 #define FLUSH_BYTES (UINT64_C(2) << 20) /* are handed to the device at once */
 #define DIRTY_BYTES (UINT64_C(8) << 20) /* may be on their way there */
@@ -84,14 +85,9 @@ static void discard(struct jsl_disk_writer *w)
 
 static bool write_all(struct jsl_disk_writer *w, const uint8_t *data, size_t len)
 {
-	for (size_t done = 0; done < len;) {
-		ssize_t n = write(w->fd, data + done, len - done);
+	int err = jsl_file_write_all(w->fd, data, len);
 
-		if (n < 0)
-			return jsl_disk__fail(error_of(w), "write to");
-		done += (size_t)n;
-	}
-	return true;
+	return err == 0 || jsl_disk__fail_with(error_of(w), err, "write to");
 }
 
 /* Linux reports an error of the device only once, so the seal would miss this one. */

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "io/file.h"
 #include "io/writer_proto.h"
 
@@ -113,7 +114,7 @@ static void write_all(uint64_t number, size_t len, uint64_t at)
 {
 	int r;
 
-	while ((r = jsl_io_file_write(file.fd, buffer, len, at)) < 0)
+	while ((r = jsl_file_write_at(file.fd, buffer, len, at)) < 0)
 		wait_for_room(number, -r);
 }
 
@@ -181,7 +182,7 @@ static int put_note(const struct jsl_writer_command *c)
 			return -errno;
 		jsl_io_file_fix_place(file.fd);
 	}
-	r = jsl_io_file_write(file.fd, buffer, (size_t)c->len, 0);
+	r = jsl_file_write_at(file.fd, buffer, (size_t)c->len, 0);
 	if (r < 0 || (c->flags & JSL_WRITER_SYNC) == 0)
 		return r;
 	if (fdatasync(file.fd) < 0 || (!has_name && fsync(JSL_WRITER_FD_DIR) < 0))

@@ -449,9 +449,6 @@ size_t box_collect(const struct box_opts *o, int names, struct jsl_box_message *
 /** Copy the file @path to standard output. Returns the exit status. */
 int box_feed(const char *path);
 
-/** Returns false with errno. */
-bool box_write_all(int fd, const void *bytes, size_t len);
-
 /**
  * Copy standard input to the new file @path, and leave @reserve_bytes of its disk free.
  * Returns the exit status.

@@ -23,6 +23,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 
 /* The agent knows these names too. The JDK chooses those of the segments. */
 #define REQUEST ".capture"
@@ -68,7 +69,7 @@ void box_capture_publish(struct box_capture *c, const struct jsl_box_capture *re
 	fd = open_file(c, REQUEST, O_WRONLY | O_CREAT);
 	if (fd < 0)
 		return;
-	(void)box_write_all(fd, request, sizeof(*request));
+	(void)jsl_file_write_all(fd, request, sizeof(*request));
 	close(fd);
 }
 

@@ -18,6 +18,8 @@
 #include <unistd.h>
 
 #include "base/big_endian.h"
+#include "base/cleanup.h"
+#include "base/file.h"
 
 enum { FIELD_HEAD = 5, NAME_HEAD = 2 };
 
@@ -43,23 +45,10 @@ static int make_package(int dir, char *path)
 
 static int write_file(int dir, const char *path, const uint8_t *data, size_t len)
 {
-	int fd = openat(dir, path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-	int err = 0;
+	jsl_autoclose int fd =
+		openat(dir, path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 
-	if (fd < 0)
-		return -errno;
-	while (err == 0 && len > 0) {
-		ssize_t n = write(fd, data, len);
-
-		if (n < 0) {
-			err = -errno;
-		} else {
-			data += n;
-			len -= (size_t)n;
-		}
-	}
-	close(fd);
-	return err;
+	return fd < 0 ? -errno : jsl_file_write_all(fd, data, len);
 }
 
 static int write_class(int dir, const uint8_t *field, size_t len)

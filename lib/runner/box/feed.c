@@ -11,20 +11,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-bool box_write_all(int fd, const void *bytes, size_t len)
-{
-	const char *data = bytes;
-
-	while (len > 0) {
-		ssize_t n = write(fd, data, len);
-
-		if (n < 0)
-			return false;
-		data += n;
-		len -= (size_t)n;
-	}
-	return true;
-}
+#include "base/file.h"
 
 int box_feed(const char *path)
 {
@@ -37,7 +24,7 @@ int box_feed(const char *path)
 	(void)posix_fadvise(fd, 0, 0, POSIX_FADV_SEQUENTIAL);
 	do
 		n = read(fd, data, sizeof(data));
-	while (n > 0 && box_write_all(STDOUT_FILENO, data, (size_t)n));
+	while (n > 0 && jsl_file_write_all(STDOUT_FILENO, data, (size_t)n) == 0);
 	close(fd);
 	return n != 0;
 }

@@ -17,6 +17,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/siphash.h"
 
 /** A new name needs no field, because it changes the times of the directory. */
@@ -62,5 +63,5 @@ int box_fingerprint(const char *first, const char *second)
 
 	if (!add(&sum, AT_FDCWD, first, 0) || !add(&sum, AT_FDCWD, second, 0))
 		sum = JSL_BOX_NO_FINGERPRINT;
-	return !box_write_all(STDOUT_FILENO, &sum, sizeof(sum));
+	return jsl_file_write_all(STDOUT_FILENO, &sum, sizeof(sum)) < 0;
 }

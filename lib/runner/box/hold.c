@@ -21,6 +21,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/util.h"
 
 enum { MAIN = 0, PARTS = BOX_CAPTURE_PARTS };
@@ -62,7 +63,7 @@ static int store(struct holder *h, int part, size_t len)
 		return EFBIG;
 	if (!box_has_room(h->files[part], h->reserve_bytes + len))
 		return ENOSPC;
-	return box_write_all(h->files[part], h->data, len) ? 0 : errno;
+	return -jsl_file_write_all(h->files[part], h->data, len);
 }
 
 /** This keeps reading after an error, so that the JVM completes its dump as usual. */
@@ -104,7 +105,7 @@ static bool print_range(struct holder *h, int part, uint64_t from, uint64_t to)
 		size_t len = (size_t)jsl_min(to - from, sizeof(h->data));
 		ssize_t n = pread(h->files[part], h->data, len, (off_t)from);
 
-		if (n <= 0 || !box_write_all(STDOUT_FILENO, h->data, (size_t)n))
+		if (n <= 0 || jsl_file_write_all(STDOUT_FILENO, h->data, (size_t)n) < 0)
 			return false;
 		from += (uint64_t)n;
 	}
@@ -116,7 +117,7 @@ static bool print(struct holder *h)
 	const struct jsl_box_held head = {.err = (uint64_t)h->err, .bytes = h->bytes};
 	uint64_t split = h->sizes[MAIN] - jsl_min(h->sizes[MAIN], FINAL_RECORD_BYTES);
 
-	if (!box_write_all(STDOUT_FILENO, &head, sizeof(head)) || h->err != 0)
+	if (jsl_file_write_all(STDOUT_FILENO, &head, sizeof(head)) < 0 || h->err != 0)
 		return false;
 	for (int part = 0; part < PARTS; part++)
 		if (!print_range(h, part, 0, part == MAIN ? split : h->sizes[part]))

@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/util.h"
 
 enum { PATH_SIZE = 64 };
@@ -128,7 +129,7 @@ static void publish(const struct box_pause *p, int classes)
 
 	if (fd < 0)
 		return;
-	(void)box_write_all(fd, p->recent, sizeof(p->recent));
+	(void)jsl_file_write_all(fd, p->recent, sizeof(p->recent));
 	close(fd);
 }
 

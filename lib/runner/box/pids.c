@@ -22,6 +22,7 @@
 
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/file.h"
 
 enum {
 	TICK_US = 10000,	/* less than the start of a JVM takes */
@@ -39,10 +40,10 @@ static void set_next_id(uint64_t id)
 
 static uint64_t read_pid_max(void)
 {
-	jsl_autoclose int fd = open("/proc/sys/kernel/pid_max", O_RDONLY | O_CLOEXEC);
-	char text[16] = "";
+	char text[16];
 
-	if (fd < 0 || read(fd, text, sizeof(text) - 1) <= 0)
+	if (jsl_file_load_start(AT_FDCWD, "/proc/sys/kernel/pid_max", text,
+				sizeof(text)) <= 0)
 		return USUAL_PID_MAX;
 	return strtoull(text, NULL, 10);
 }

@@ -16,6 +16,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include "base/file.h"
+
 enum { LOOK_BYTES = 4 << 20 }; /* between two looks at the free room */
 
 bool box_has_room(int fd, uint64_t bytes)
@@ -32,6 +34,7 @@ static int copy(int fd, uint64_t reserve_bytes)
 	static char data[1 << 16];
 	size_t unchecked = LOOK_BYTES;
 	ssize_t n;
+	int err;
 
 	while ((n = read(STDIN_FILENO, data, sizeof(data))) > 0) {
 		if (unchecked >= LOOK_BYTES) {
@@ -39,8 +42,9 @@ static int copy(int fd, uint64_t reserve_bytes)
 				return ENOSPC;
 			unchecked = 0;
 		}
-		if (!box_write_all(fd, data, (size_t)n))
-			return errno;
+		err = jsl_file_write_all(fd, data, (size_t)n);
+		if (err < 0)
+			return -err;
 		unchecked += (size_t)n;
 	}
 	return n < 0 ? errno : 0;
@@ -58,5 +62,5 @@ int box_spool(const char *path, const char *reserve_bytes)
 	if (fd >= 0 && close(fd) < 0 && err == 0)
 		err = errno;
 	answer = (uint8_t)err;
-	return !box_write_all(STDOUT_FILENO, &answer, sizeof(answer));
+	return jsl_file_write_all(STDOUT_FILENO, &answer, sizeof(answer)) < 0;
 }

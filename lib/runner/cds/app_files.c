@@ -14,6 +14,7 @@
 
 #include "base/big_endian.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/format.h"
 #include "base/util.h"
 #include "io/file.h"
@@ -82,7 +83,7 @@ int jsl_runner__app_read_list(const struct jsl_runner__app_files *files, const c
 	list = jsl_blob_new(NULL, (size_t)st.st_size);
 	if (list == NULL)
 		return -ENOMEM;
-	err = jsl_io_file_read(fd, jsl_blob_fill(list), jsl_blob_len(list), 0, &len);
+	err = jsl_file_read_at(fd, jsl_blob_fill(list), jsl_blob_len(list), 0, &len);
 	if (err == 0 && len == jsl_blob_len(list)) {
 		*ret_list = list;
 		return 0;
@@ -122,7 +123,7 @@ int jsl_runner__app_write(const struct jsl_runner__app_files *files,
 	if ((uint64_t)fs.f_bavail * fs.f_frsize < files->reserve_bytes + bytes.len)
 		return -ENOSPC;
 	w->bytes += bytes.len;
-	return jsl_io_file_write(fd, bytes.data, bytes.len, w->bytes - bytes.len);
+	return jsl_file_write_at(fd, bytes.data, bytes.len, w->bytes - bytes.len);
 }
 
 int jsl_runner__app_commit(const struct jsl_runner__app_files *files,

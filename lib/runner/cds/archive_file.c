@@ -18,8 +18,8 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/util.h"
-#include "io/file.h"
 #include "io/hash.h"
 #include "io/release.h"
 #include "runner/cds/archive_file.h"
@@ -252,7 +252,7 @@ int jsl_runner__archive_add(struct jsl_runner__archive_file *f, const void *data
 
 	if (len > JSL_RUNNER__ARCHIVE_BYTES_MAX - f->bytes)
 		return -EFBIG;
-	err = jsl_io_file_write(f->fd, data, len, f->bytes);
+	err = jsl_file_write_at(f->fd, data, len, f->bytes);
 	if (err < 0)
 		return err;
 	f->bytes += len;

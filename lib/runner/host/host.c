@@ -15,6 +15,7 @@
 #include <jsl/err.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/format.h"
 #include "base/log.h"
 #include "base/util.h"
@@ -77,11 +78,10 @@ static uint32_t count_processors(void)
 
 static uint32_t watchers_of_user(void)
 {
-	jsl_autoclose int fd =
-		open("/proc/sys/fs/inotify/max_user_instances", O_RDONLY | O_CLOEXEC);
-	char text[16] = "";
+	static const char path[] = "/proc/sys/fs/inotify/max_user_instances";
+	char text[16];
 
-	if (fd < 0 || read(fd, text, sizeof(text) - 1) <= 0)
+	if (jsl_file_load_start(AT_FDCWD, path, text, sizeof(text)) <= 0)
 		return USUAL_WATCHERS;
 	return (uint32_t)strtoul(text, NULL, 10);
 }

@@ -36,7 +36,7 @@ lib_runner_jsl_volume_SOURCES = \
 	%D%/helper/staging.c \
 	%D%/helper/tree.c \
 	lib/text/dotenv.c lib/text/encoding.c lib/base/map.c lib/base/siphash.c \
-	lib/text/timestamp.c lib/base/utf8.c
+	lib/text/timestamp.c lib/base/file.c lib/base/utf8.c
 lib_runner_jsl_volume_CFLAGS = $(JSL_CFLAGS) $(ARCHIVE_CFLAGS) $(JANSSON_CFLAGS) \
 	$(ZLIB_CFLAGS) -pthread
 lib_runner_jsl_volume_LDFLAGS =

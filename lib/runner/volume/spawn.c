@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/format.h"
 #include "base/util.h"
 #include "io/release.h"
@@ -156,11 +157,8 @@ static int make_pair(int type, int *ret_ours, int *ret_theirs)
 /** Returns "" if the id is unknown. */
 static void read_boot_id(char ret_id[JSL_VOLUME_BOOT_ID_BYTES])
 {
-	jsl_autoclose int fd =
-		open("/proc/sys/kernel/random/boot_id", O_RDONLY | O_CLOEXEC);
-
-	if (fd < 0 || read(fd, ret_id, JSL_VOLUME_BOOT_ID_BYTES) < 0)
-		ret_id[0] = '\0';
+	(void)jsl_file_load_start(AT_FDCWD, "/proc/sys/kernel/random/boot_id", ret_id,
+				  JSL_VOLUME_BOOT_ID_BYTES);
 }
 
 /**

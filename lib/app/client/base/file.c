@@ -19,8 +19,6 @@
 #include "base/util.h"
 #include "text/credential.h"
 
-#define READ_STEP 65536u
-
 bool client_ends_with(const char *text, const char *end)
 {
 	size_t len = strlen(text), n = strlen(end);
@@ -63,40 +61,9 @@ bool client_is_archive(const char *path)
 
 int client_fd_read(int fd, size_t max, char **ret_data, size_t *ret_len)
 {
-	jsl_autofree char *data = NULL;
-	size_t len = 0;
+	int err = jsl_file_read_all(fd, max, ret_data, ret_len);
 
-	for (;;) {
-		char *grown = realloc(data, len + READ_STEP + 1);
-		ssize_t n;
-
-		if (grown == NULL)
-			return -ENOMEM;
-		data = grown;
-		n = read(fd, data + len, READ_STEP);
-		if (n < 0 && errno == EINTR)
-			continue;
-		if (n < 0 && errno != EBADF)
-			return -errno;
-		if (n <= 0)
-			break;
-		len += (size_t)n;
-		if (len > max)
-			return -EFBIG;
-	}
-	data[len] = '\0';
-	*ret_data = jsl_steal(&data);
-	*ret_len = len;
-	return 0;
-}
-
-int client_file_read(const char *path, size_t max, char **ret_data, size_t *ret_len)
-{
-	jsl_autoclose int fd = open(path, O_RDONLY | O_CLOEXEC);
-
-	if (fd < 0)
-		return -errno;
-	return client_fd_read(fd, max, ret_data, ret_len);
+	return err == -EBADF ? jsl_file_load("/dev/null", max, ret_data, ret_len) : err;
 }
 
 const char *client_input_name(const char *path)
@@ -109,7 +76,7 @@ int client_input_read(const char *path, const char *kind, size_t max, char **ret
 {
 	int err = strcmp(path, "-") == 0
 			  ? client_fd_read(STDIN_FILENO, max, ret_data, ret_len)
-			  : client_file_read(path, max, ret_data, ret_len);
+			  : jsl_file_load(path, max, ret_data, ret_len);
 
 	if (err == -EFBIG)
 		client_complain("%s: too large: %s may have %zu MiB",
@@ -119,16 +86,40 @@ int client_input_read(const char *path, const char *kind, size_t max, char **ret
 	return err == 0 ? 0 : CLIENT_EXIT_USAGE;
 }
 
-FILE *client_file_create(const char *path, const char *mode)
+int client_make_parents(const char *path)
 {
 	jsl_autofree char *dir = client_format("%s", path);
 
 	for (char *at = dir; (at = strchr(at, '/')) != NULL; *at++ = '/') {
 		*at = '\0';
 		if (at > dir && mkdir(dir, 0777) != 0 && errno != EEXIST)
-			return NULL;
+			return -errno;
 	}
-	return fopen(path, mode);
+	return 0;
+}
+
+FILE *client_file_create(const char *path, const char *mode)
+{
+	return client_make_parents(path) == 0 ? fopen(path, mode) : NULL;
+}
+
+/* Some directories cannot be read, and some file systems sync none. */
+int client_draft_commit(struct jsl_draft *draft, const char *target)
+{
+	int err = jsl_draft_commit(draft, target, JSL_DRAFT_DURABLE);
+
+	return draft->path == NULL && (err == -EACCES || err == -EINVAL) ? 0 : err;
+}
+
+int client_file_replace(const char *path, const char *temporary, const char *text,
+			mode_t mode)
+{
+	jsl_autodraft struct jsl_draft draft = JSL_DRAFT_INIT;
+	int err = jsl_draft_init(&draft, AT_FDCWD, temporary, mode);
+
+	if (err == 0)
+		err = jsl_file_write_all(draft.fd, text, strlen(text));
+	return err < 0 ? err : client_draft_commit(&draft, path);
 }
 
 int client_file_close(FILE *file)
@@ -162,22 +153,15 @@ static ssize_t read_next(int fd, char *ret_data, size_t max)
 ssize_t client_range_read(struct client_range range, uint64_t at, char *ret_data,
 			  size_t max)
 {
-	size_t len = jsl_min(max, range.size - at), done = 0;
+	size_t len = jsl_min(max, range.size - at), done;
+	int err;
 
 	if (range.size == CLIENT_RANGE_TO_END)
 		return read_next(range.fd, ret_data, max);
-	while (done < len) {
-		ssize_t n = pread(range.fd, ret_data + done, len - done,
-				  (off_t)(range.offset + at + done));
-
-		if (n == 0)
-			return -ENODATA;
-		if (n > 0)
-			done += (size_t)n;
-		else if (errno != EINTR)
-			return -errno;
-	}
-	return (ssize_t)len;
+	err = jsl_file_read_at(range.fd, ret_data, len, range.offset + at, &done);
+	if (err < 0)
+		return err;
+	return done < len ? -ENODATA : (ssize_t)len;
 }
 
 const char *client_range_error(int err)
@@ -221,7 +205,7 @@ int client_token_read(const char *path, char **ret_token)
 {
 	jsl_autofree char *token = NULL;
 	size_t len = 0;
-	int err = client_file_read(path, CLIENT_TOKEN_MAX, &token, &len);
+	int err = jsl_file_load(path, CLIENT_TOKEN_MAX, &token, &len);
 
 	if (err != 0 && jsl_credential_path(path, NULL) == NULL) {
 		client_complain(

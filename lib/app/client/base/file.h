@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <sys/types.h>
 
+#include "base/file.h"
+
 bool client_ends_with(const char *text, const char *end);
 
 /** Whether @name has the @suffix such as ".in", in any case. */
@@ -19,14 +21,7 @@ bool client_is_directory(const char *path);
 /** Whether @path is a jar or a zip, by its name or its first bytes. */
 bool client_is_archive(const char *path);
 
-/**
- * Read the file @path into *@ret_data (given), and add a NUL.
- *
- * Returns 0; -EFBIG over @max bytes; -errno.
- */
-int client_file_read(const char *path, size_t max, char **ret_data, size_t *ret_len);
-
-/** Likewise read @fd (borrowed) to its end. A closed descriptor counts as empty. */
+/** Like jsl_file_read_all(), but a closed descriptor counts as empty. */
 int client_fd_read(int fd, size_t max, char **ret_data, size_t *ret_len);
 
 /**
@@ -38,6 +33,16 @@ int client_input_read(const char *path, const char *kind, size_t max, char **ret
 
 /** The name (borrowed) of such a @path in messages. */
 const char *client_input_name(const char *path);
+
+/** Make the missing directories of @path. Returns 0 or -errno. */
+int client_make_parents(const char *path);
+
+/** jsl_draft_commit(), which is as durable as the user's directory allows. */
+int client_draft_commit(struct jsl_draft *draft, const char *target);
+
+/** Replace @path in this way, through a draft named @temporary. Returns 0 or -errno. */
+int client_file_replace(const char *path, const char *temporary, const char *text,
+			mode_t mode);
 
 /** Like fopen(), but first make the missing directories of @path. */
 FILE *client_file_create(const char *path, const char *mode);

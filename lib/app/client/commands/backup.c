@@ -24,6 +24,7 @@
 #include "app/client/output/download.h"
 #include "app/store/backup/reader.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/util.h"
 
 #define EXIT_INCOMPLETE 1
@@ -72,7 +73,7 @@ static int begin_passing(struct download *d)
 	d->passing = true;
 	for (off_t at = 0;
 	     err == 0 && (n = pread(d->file.fd, data, sizeof(data), at)) > 0; at += n)
-		err = client_write_all(STDOUT_FILENO, data, (size_t)n);
+		err = jsl_file_write_all(STDOUT_FILENO, data, (size_t)n);
 	return n < 0 ? -errno : err;
 }
 
@@ -92,8 +93,8 @@ static int take(void *arg, const char *data, size_t len)
 	    d->reader.head.layout > JSL_BACKUP_PLAIN)
 		d->err = begin_passing(d);
 	if (d->err == 0)
-		d->err = client_write_all(d->passing ? STDOUT_FILENO : d->file.fd, data,
-					  len);
+		d->err = jsl_file_write_all(d->passing ? STDOUT_FILENO : d->file.fd, data,
+					    len);
 	return d->err;
 }
 

@@ -20,6 +20,7 @@
 #include "app/client/commands/health.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/util.h"
 
 #define AFTER_MS     60000
@@ -130,7 +131,7 @@ static void add_warning(json_t *health, const char *path)
 	jsl_autofree char *text = NULL;
 	json_t *warning;
 	size_t len;
-	int err = client_file_read(path, WARNING_MAX, &text, &len);
+	int err = jsl_file_load(path, WARNING_MAX, &text, &len);
 
 	if (err == -ENOENT)
 		return;

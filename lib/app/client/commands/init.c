@@ -130,22 +130,11 @@ static int create(const char *path, const char *text)
 	return err;
 }
 
-/* Renaming keeps the old file after an error, and does not write through a link. */
-static int replace(const char *path, const char *text)
-{
-	jsl_autofree char *temporary = client_format(".%s.%d", path, (int)getpid());
-	int err = create(temporary, text);
-
-	if (err == 0 && rename(temporary, path) != 0) {
-		err = -errno;
-		(void)unlink(temporary);
-	}
-	return err;
-}
-
 static int write_file(const char *path, const char *text, bool force)
 {
-	int err = force ? replace(path, text) : create(path, text);
+	jsl_autofree char *temporary = client_format(".%s.%d", path, (int)getpid());
+	int err = force ? client_file_replace(path, temporary, text, 0666)
+			: create(path, text);
 
 	if (err != 0) {
 		client_complain("cannot write %s: %s", path, jsl_strerror(err));

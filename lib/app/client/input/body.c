@@ -110,15 +110,15 @@ static int convert_source(json_t *source, const json_t *local)
 	return r;
 }
 
-/* Like client_file_read(), but @local may also come from a zip. */
+/* Like jsl_file_load(), but @local may also come from a zip. */
 static int read_source(const json_t *local, size_t max, char **ret_data, size_t *ret_len)
 {
 	const json_t *text = json_object_get(local, "text");
 	size_t len = json_string_length(text);
 
 	if (text == NULL)
-		return client_file_read(client_string(local, "path", ""), max, ret_data,
-					ret_len);
+		return jsl_file_load(client_string(local, "path", ""), max, ret_data,
+				     ret_len);
 	if (len > max)
 		return -EFBIG;
 	*ret_data = memcpy(client_alloc(len + 1), json_string_value(text), len + 1);

@@ -80,7 +80,7 @@ void client_package_check_yaml(const char *path)
 	yaml_document_t document;
 	yaml_parser_t parser;
 	size_t len = 0;
-	int err = client_file_read(path, JSL_PACKAGE_YAML_BYTES, &text, &len);
+	int err = jsl_file_load(path, JSL_PACKAGE_YAML_BYTES, &text, &len);
 
 	if (err != 0)
 		client_complain("%s has no effect: %s", path, jsl_strerror(err));

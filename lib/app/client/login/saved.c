@@ -84,7 +84,7 @@ static int parse(struct client_saved *s)
 	jsl_autofree char *text = NULL;
 	json_error_t error;
 	size_t len, skip;
-	int err = client_file_read(s->path, FILE_MAX, &text, &len);
+	int err = jsl_file_load(s->path, FILE_MAX, &text, &len);
 
 	if (err != 0)
 		return fail("read", s->path, err);
@@ -154,35 +154,17 @@ int client_saved_lock(struct client_saved *s)
 	return client_saved_read(s);
 }
 
-/* Returns 0 or -errno. */
-static int write_new(const char *path, const json_t *root)
-{
-	FILE *file = create_private(path, "wxe");
-	int err = 0;
-
-	if (file == NULL)
-		return -errno;
-	if (json_dumpf(root, file, JSON_INDENT(2)) != 0 || fputc('\n', file) == EOF ||
-	    fflush(file) != 0 || fsync(fileno(file)) != 0)
-		err = -errno;
-	return fclose(file) != 0 ? -errno : err;
-}
-
 int client_saved_write(const struct client_saved *s)
 {
 	jsl_autofree char *link_target = realpath(s->path, NULL);
 	const char *path = link_target != NULL ? link_target : s->path;
 	jsl_autofree char *temporary = client_format("%s.new", path);
-	int err;
+	jsl_autofree char *json = json_dumps(s->root, JSON_INDENT(2));
+	jsl_autofree char *text = json != NULL ? client_format("%s\n", json) : NULL;
+	int err =
+		text != NULL ? client_file_replace(path, temporary, text, 0600) : -ENOMEM;
 
-	(void)unlink(temporary); /* left by a crash */
-	err = write_new(temporary, s->root);
-	if (err == 0 && rename(temporary, path) != 0)
-		err = -errno;
-	if (err == 0)
-		return 0;
-	(void)unlink(temporary);
-	return fail("write", path, err);
+	return err == 0 ? 0 : fail("write", path, err);
 }
 
 /* ---- lookups ---- */

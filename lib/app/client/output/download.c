@@ -5,11 +5,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <signal.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "app/client/base/file.h"
 #include "app/client/base/print.h"
 #include "app/client/output/download.h"
 #include "base/cleanup.h"
@@ -70,17 +70,16 @@ int client_download_open(struct client_download *d)
 int client_download_commit(struct client_download *d, const char *suffix)
 {
 	jsl_autofree char *path = client_format("%s%s", d->path, suffix);
-	jsl_autofree char *copy = client_format("%s", d->path);
-	jsl_autoclose int dir = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	struct jsl_draft draft = {.dir = AT_FDCWD, .path = temporary, .fd = d->fd};
+	int err = client_draft_commit(&draft, path);
 
-	if (fsync(d->fd) < 0 || rename(temporary, path) < 0)
-		return client_download_complain(d, -errno);
+	if (draft.path != NULL)
+		return client_download_complain(d, err);
 	free(jsl_steal(&temporary));
-	/* Some directories cannot be read, and some file systems sync none. */
-	if (dir < 0 || fsync(dir) == 0 || errno == EINVAL)
+	if (err == 0)
 		return 0;
 	client_complain("%s: the %s may not survive a power cut: %s", d->name, d->kind,
-			jsl_strerror(-errno));
+			jsl_strerror(err));
 	return CLIENT_EXIT_CLUSTER;
 }
 
@@ -92,17 +91,4 @@ void client_download_deinit(struct client_download *d)
 	free(d->path);
 	if (d->fd >= 0)
 		close(d->fd);
-}
-
-int client_write_all(int fd, const char *data, size_t len)
-{
-	while (len > 0) {
-		ssize_t n = write(fd, data, len);
-
-		if (n < 0)
-			return -errno;
-		data += n;
-		len -= (size_t)n;
-	}
-	return 0;
 }

@@ -33,7 +33,4 @@ void client_download_deinit(struct client_download *d);
 /** Say that nothing was written because of @err. Returns CLIENT_EXIT_CLUSTER. */
 int client_download_complain(const struct client_download *d, int err);
 
-/** Returns 0 or -errno. */
-int client_write_all(int fd, const char *data, size_t len);
-
 #endif

@@ -27,7 +27,7 @@ struct saving {
 };
 
 struct download {
-	FILE *file;
+	int fd, err;
 	uint64_t left; /* bytes */
 };
 
@@ -65,7 +65,8 @@ static int take(void *arg, const char *data, size_t len)
 	if (len > d->left)
 		return 1;
 	d->left -= len;
-	return fwrite(data, 1, len, d->file) != len;
+	d->err = jsl_file_write_all(d->fd, data, len);
+	return d->err != 0;
 }
 
 /* A path (given) beside @path, which has a slash. */
@@ -83,27 +84,27 @@ static bool try_file(const struct client *c, const char *path, const json_t *out
 	jsl_autofree char *hash = client_escape(client_string(output, "file", ""));
 	jsl_autofree char *route = client_format("/files/%s", hash);
 	jsl_autofree char *temporary = temporary_for(path);
+	jsl_autodraft struct jsl_draft draft = JSL_DRAFT_INIT;
 	struct download d = {
-		client_file_create(temporary, "we"),
-		(uint64_t)json_integer_value(json_object_get(output, "size"))};
+		.left = (uint64_t)json_integer_value(json_object_get(output, "size"))};
 	const struct client_request req = {
 		.path = route, .sink = take, .arg = &d, .stream = true};
-	int err = d.file != NULL ? 0 : -errno;
 	bool ok = d.left == 0;
 
-	if (err == 0 && !ok)
+	d.err = client_make_parents(temporary);
+	if (d.err == 0)
+		d.err = jsl_draft_init(&draft, AT_FDCWD, temporary, 0666);
+	d.fd = draft.fd;
+	if (d.err == 0 && !ok)
 		ok = client_fetch(c, &req, &reply) == 0 && reply.status == 200 &&
 		     d.left == 0;
-	if (err == 0)
-		err = client_file_close(d.file);
-	if (ok && err == 0 && rename(temporary, path) != 0)
-		err = -errno;
-	*ret_code = ok && err == 0 ? 0 : CLIENT_EXIT_CLUSTER;
+	if (ok && d.err == 0)
+		d.err = jsl_draft_commit(&draft, path, JSL_DRAFT_UNSYNCED);
+	*ret_code = ok && d.err == 0 ? 0 : CLIENT_EXIT_CLUSTER;
 	if (*ret_code == 0)
 		return false;
-	(void)unlink(temporary);
-	if (err != 0)
-		client_complain("%s: %s", path, jsl_strerror(err));
+	if (d.err != 0)
+		client_complain("%s: %s", path, jsl_strerror(d.err));
 	else if (reply.status == 200)
 		client_complain("%s: the gateway has sent a file of another size", path);
 	else if (client_retry(c, retry, &reply))

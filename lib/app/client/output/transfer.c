@@ -11,6 +11,7 @@
 
 #include "app/client/base/print.h"
 #include "app/client/output/transfer.h"
+#include "base/file.h"
 #include "base/util.h"
 
 #define MB (1u << 20)
@@ -89,7 +90,7 @@ static int take(void *arg, const char *data, size_t len)
 	if (t->terminal != NULL)
 		client_out_write(t->terminal, data, len);
 	else if (!t->compresses)
-		t->err = client_write_all(t->fd, data, len);
+		t->err = jsl_file_write_all(t->fd, data, len);
 	else if (gzfwrite(data, 1, len, t->gzip) != len)
 		t->err = errno != 0 ? -errno : -EIO;
 	client_transfer_progress(t, t->bytes + len, false);

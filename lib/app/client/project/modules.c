@@ -30,7 +30,7 @@ static char *read_pom(const char *dir)
 	size_t len;
 
 	if (stat(pom, &st) == 0 && S_ISREG(st.st_mode))
-		(void)client_file_read(pom, POM_MAX, &text, &len);
+		(void)jsl_file_load(pom, POM_MAX, &text, &len);
 	return text;
 }
 

@@ -10,8 +10,9 @@
 #include "app/gateway/parse/time_zone.h"
 #include "app/store/model/zone.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 
-#define BUFFER_BYTES (JSL_ZONE_RULES_MAX + 1) /* so that a longer file is noticed */
+#define BUFFER_BYTES (JSL_ZONE_RULES_MAX + 2) /* for a byte too many, and a NUL */
 #define NAME_RULE    "an IANA name such as Europe/Berlin or America/New_York"
 
 /* Returns the length of the zone's file, or a negative error. */
@@ -21,10 +22,8 @@ static ssize_t read_rules(const char *name, uint8_t *buffer)
 	const char *path =
 		named != NULL && named[0] != '\0' ? named : "/usr/share/zoneinfo";
 	jsl_autoclose int dir = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
-	jsl_autoclose int fd = dir >= 0 ? openat(dir, name, O_RDONLY | O_CLOEXEC) : -1;
-	ssize_t len = fd >= 0 ? read(fd, buffer, BUFFER_BYTES) : -1;
 
-	return len >= 0 ? len : -errno;
+	return dir < 0 ? -errno : jsl_file_load_start(dir, name, buffer, BUFFER_BYTES);
 }
 
 /* As for a JDK that no worker has, the status tells clients not to retry. */

@@ -15,6 +15,7 @@
 #include "app/gateway/web/asset.h"
 #include "app/gateway/web/codemirror.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/format.h"
 #include "base/log.h"
 #include "base/util.h"
@@ -95,24 +96,17 @@ static bool look_at_files(struct jsl_codemirror *c)
 /* Returns 0, or -errno. -EAGAIN means that the file is no longer as in @seen. */
 static int read_file(const char *path, struct status seen, char *to)
 {
-	jsl_autoclose int fd = -1;
 	struct stat st;
+	jsl_autoclose int fd = seen.err < 0 ? seen.err : jsl_file_open_regular(path, &st);
+	size_t len;
+	int err;
 
-	if (seen.err < 0)
-		return seen.err;
-	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
-	if (fd < 0 || fstat(fd, &st) < 0)
-		return -errno;
+	if (fd < 0)
+		return fd;
 	if (!is_same(status_of(&st), seen))
 		return -EAGAIN;
-	for (size_t done = 0; done < seen.size;) {
-		ssize_t n = read(fd, to + done, seen.size - done);
-
-		if (n <= 0)
-			return n < 0 ? -errno : -EAGAIN;
-		done += (size_t)n;
-	}
-	return 0;
+	err = jsl_file_read_at(fd, to, seen.size, 0, &len);
+	return err == 0 && len < seen.size ? -EAGAIN : err;
 }
 
 /* Returns -EAGAIN if @err of the file @path may pass by itself; else logs it. */

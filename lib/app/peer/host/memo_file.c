@@ -10,12 +10,12 @@
  */
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 
 #include "app/peer/host/memo_file.h"
 #include "base/big_endian.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/format.h"
 #include "base/siphash.h"
 #include "base/util.h"
@@ -70,34 +70,24 @@ int memo_file_write(const char *path, const struct memo_list *list)
 {
 	jsl_autofree char *part = jsl_format("%s.part", path);
 	jsl_autofree uint8_t *bytes = malloc(FILE_MAX);
-	FILE *file;
+	jsl_autodraft struct jsl_draft draft = JSL_DRAFT_INIT;
 	int r;
 
 	if (part == NULL || bytes == NULL)
 		return -ENOMEM;
-	file = fopen(part, "we");
-	if (file == NULL)
-		return -errno;
-	r = fwrite(bytes, encode(list, bytes), 1, file) == 1 ? 0 : -errno;
-	if (fclose(file) != 0 || (r == 0 && rename(part, path) < 0))
-		r = -errno;
-	if (r < 0)
-		(void)remove(part);
-	return r;
+	r = jsl_draft_init(&draft, AT_FDCWD, part, 0666);
+	if (r == 0)
+		r = jsl_file_write_all(draft.fd, bytes, encode(list, bytes));
+	return r < 0 ? r : jsl_draft_commit(&draft, path, JSL_DRAFT_UNSYNCED);
 }
 
 int memo_file_read(const char *path, struct memo_list *ret)
 {
-	jsl_autofree uint8_t *bytes = malloc(FILE_MAX);
-	FILE *file;
+	jsl_autofree char *bytes = NULL;
 	size_t len;
+	int r = jsl_file_load(path, FILE_MAX, &bytes, &len);
 
-	if (bytes == NULL)
-		return -ENOMEM;
-	file = fopen(path, "re");
-	if (file == NULL)
-		return -errno;
-	len = fread(bytes, 1, FILE_MAX, file);
-	(void)fclose(file);
-	return decode(bytes, len, ret);
+	if (r < 0)
+		return r == -EFBIG ? -EBADMSG : r;
+	return decode((const uint8_t *)bytes, len, ret);
 }

@@ -14,10 +14,12 @@
 #include "app/peer/machines/install.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
+#include "base/file.h"
 #include "base/format.h"
 
 #define SETTINGS_MAX (4 * JSL_NODE_PEERS_MAX + 2 * SHARED_ITEMS_MAX)
 
+#define DRAFT	".jsl-new"
 #define HEADING "# jsl-peer has written this file. jsl.conf(5) describes the settings.\n"
 
 /* ---- files ---- */
@@ -48,21 +50,19 @@ static int make_parents(char *path, const struct stat *like)
 	return r;
 }
 
-static int write_new(char *path, ProtobufCBinaryData data, const struct stat *like)
+static int write_draft(struct jsl_draft *draft, char *path, ProtobufCBinaryData data,
+		       const struct stat *like)
 {
 	int r = make_parents(path, like);
-	jsl_autoclose int fd = -1;
 
+	if (r == 0)
+		r = jsl_draft_init(draft, AT_FDCWD, path, 0600);
 	if (r < 0)
 		return r;
-	(void)unlink(path);
-	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-	errno = fd < 0 ? errno : ENOSPC; /* of a short write */
-	if (fd < 0 || write(fd, data.data, data.len) != (ssize_t)data.len ||
-	    (geteuid() == 0 && fchown(fd, like->st_uid, like->st_gid) < 0) ||
-	    fchmod(fd, like->st_mode & 0777) < 0 || fsync(fd) < 0)
+	if ((geteuid() == 0 && fchown(draft->fd, like->st_uid, like->st_gid) < 0) ||
+	    fchmod(draft->fd, like->st_mode & 0777) < 0)
 		return -errno;
-	return 0;
+	return jsl_file_write_all(draft->fd, data.data, data.len);
 }
 
 static int keep_old(const struct install *in, const char *path, ProtobufCBinaryData data)
@@ -72,29 +72,26 @@ static int keep_old(const struct install *in, const char *path, ProtobufCBinaryD
 	jsl_autofree char *name =
 		jsl_format("replaced/%s.%" PRIu64, strrchr(path, '/') + 1, jsl_wall_us());
 	jsl_autofree char *copy = name != NULL ? shared_beside(in->config, name) : NULL;
+	jsl_autofree char *temporary = copy != NULL ? jsl_format("%s" DRAFT, copy) : NULL;
+	jsl_autodraft struct jsl_draft draft = JSL_DRAFT_INIT;
+	int r = temporary != NULL ? write_draft(&draft, temporary, data, &own) : -ENOMEM;
 
-	return copy != NULL ? write_new(copy, data, &own) : -ENOMEM;
+	return r < 0 ? r : jsl_draft_commit(&draft, copy, JSL_DRAFT_DURABLE);
 }
 
-static int sync_parent(const char *path)
-{
-	jsl_autofree char *dir = shared_beside(path, ".");
-	jsl_autoclose int fd = dir != NULL ? open(dir, O_RDONLY | O_CLOEXEC) : -1;
-
-	return fd >= 0 && fsync(fd) == 0 ? 0 : -errno;
-}
-
-static int check_draft(const struct install *in, const char *draft)
+/* A refused draft stays, because the message names one of its lines. */
+static int check_draft(const struct install *in, struct jsl_draft *draft)
 {
 	char errmsg[JSL_CONF_ERRMSG_MAX] = "out of memory";
 	struct jsl_conf *conf = NULL;
 
-	if (jsl_conf_load(&conf, draft, errmsg, sizeof(errmsg)) < 0)
-		return daemon_fail(in->program,
-				   "the shared settings do not fit this machine: %s",
-				   errmsg);
-	jsl_conf_free(conf);
-	return 0;
+	if (jsl_conf_load(&conf, draft->path, errmsg, sizeof(errmsg)) == 0) {
+		jsl_conf_free(conf);
+		return 0;
+	}
+	draft->path = NULL;
+	return daemon_fail(in->program, "the shared settings do not fit this machine: %s",
+			   errmsg);
 }
 
 /* A link stays, and its target is replaced. */
@@ -102,7 +99,8 @@ int install_file(const struct install *in, const char *path, ProtobufCBinaryData
 {
 	jsl_autofree char *resolved = realpath(path, NULL);
 	const char *target = resolved != NULL ? resolved : path;
-	jsl_autofree char *draft = jsl_format("%s.jsl-new", target);
+	jsl_autofree char *temporary = jsl_format("%s" DRAFT, target);
+	jsl_autodraft struct jsl_draft draft = JSL_DRAFT_INIT;
 	struct stat like = like_credential(in);
 	ProtobufCBinaryData old;
 	int r = shared_read_file(target, &old);
@@ -115,11 +113,12 @@ int install_file(const struct install *in, const char *path, ProtobufCBinaryData
 	if (r == 0)
 		r = stat(target, &like) == 0 ? keep_old(in, target, old) : -errno;
 	if (r == 0 || r == -ENOENT)
-		r = draft != NULL ? write_new(draft, data, &like) : -ENOMEM;
-	if (r == 0 && path == in->config && check_draft(in, draft) != 0)
+		r = temporary != NULL ? write_draft(&draft, temporary, data, &like)
+				      : -ENOMEM;
+	if (r == 0 && path == in->config && check_draft(in, &draft) != 0)
 		return EXIT_FAILURE;
 	if (r == 0)
-		r = rename(draft, target) == 0 ? sync_parent(target) : -errno;
+		r = jsl_draft_commit(&draft, target, JSL_DRAFT_DURABLE);
 	if (r < 0)
 		return daemon_fail(in->program, "cannot write %s: %s", path,
 				   strerror(-r));

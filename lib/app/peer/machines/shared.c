@@ -13,6 +13,7 @@
 
 #include "app/peer/machines/shared.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/format.h"
 #include "base/util.h"
 
@@ -119,23 +120,14 @@ char *shared_beside(const char *config, const char *name)
 
 int shared_read_file(const char *path, ProtobufCBinaryData *ret)
 {
-	jsl_autoclose int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	struct stat st;
-	ssize_t n;
+	jsl_autoclose int fd = jsl_file_open_regular(path, &st);
+	char *data = NULL;
+	size_t len = 0;
+	int r = fd < 0 ? fd : jsl_file_read_all(fd, SHARED_BYTES_MAX, &data, &len);
 
-	*ret = (ProtobufCBinaryData){0};
-	if (fd < 0 || fstat(fd, &st) < 0)
-		return -errno;
-	if (!S_ISREG(st.st_mode) || st.st_size > SHARED_BYTES_MAX)
-		return S_ISREG(st.st_mode) ? -EFBIG : -EINVAL;
-	ret->data = malloc((size_t)st.st_size + 1);
-	if (ret->data == NULL)
-		return -ENOMEM;
-	n = read(fd, ret->data, (size_t)st.st_size);
-	if (n != st.st_size)
-		return n < 0 ? -errno : -EIO;
-	ret->len = (size_t)n;
-	return 0;
+	*ret = (ProtobufCBinaryData){len, (uint8_t *)data};
+	return r;
 }
 
 static int by_name(const FTSENT **a, const FTSENT **b)

@@ -49,7 +49,7 @@ bool shared_has_setting(const char *setting, const struct jsl_conf_node *gateway
 int shared_read(Enroll__Shared **ret_shared, const char *config, uint64_t id,
 		char errmsg[JSL_CONF_ERRMSG_MAX]);
 
-/** Reads a regular file into *@ret (given, also on error). Returns 0 or -errno. */
+/** Reads a regular file into *@ret (given; empty on error). Returns 0 or -errno. */
 int shared_read_file(const char *path, ProtobufCBinaryData *ret);
 
 /** Calls @fn with the path of each file below @dir, sorted. Returns its first error. */

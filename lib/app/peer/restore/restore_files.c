@@ -19,6 +19,7 @@
 #include "app/disk/disk.h"
 #include "app/peer/restore/restore_files.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 
 #define PENDING_MAX 32 /* writes and seals */
 
@@ -34,13 +35,6 @@ struct restore_files {
 };
 
 /* ---- the directories ---- */
-
-static int sync_dir(int at, const char *name)
-{
-	jsl_autoclose int fd = openat(at, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-
-	return fd < 0 || fsync(fd) < 0 ? -errno : 0;
-}
 
 static int make_dirs(struct restore_files *f)
 {
@@ -58,8 +52,8 @@ static int make_dirs(struct restore_files *f)
 	f->made_dir = mkdirat(voter, JSL_DISK_VOTER_DIR, 0700) == 0;
 	if (!f->made_dir)
 		return errno == EEXIST ? -ENOTEMPTY : -errno;
-	err = sync_dir(voter, ".");
-	return err == 0 && f->made_voter_dir ? sync_dir(voter, "..") : err;
+	err = jsl_file_sync_dir(voter, ".");
+	return err == 0 && f->made_voter_dir ? jsl_file_sync_dir(voter, "..") : err;
 }
 
 static int remove_one(const char *path, const struct stat *st, int type, struct FTW *at)

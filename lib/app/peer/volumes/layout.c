@@ -21,6 +21,7 @@
 #include "app/store/model/codec.h"
 #include "base/big_endian.h"
 #include "base/cleanup.h"
+#include "base/file.h"
 #include "base/siphash.h"
 #include "base/util.h"
 
@@ -60,15 +61,6 @@ static int open_dir(const char *path)
 	return fd < 0 ? -errno : fd;
 }
 
-static int sync_dir(const char *path)
-{
-	jsl_autoclose int fd = open_dir(path);
-
-	if (fd < 0)
-		return fd;
-	return fsync(fd) < 0 ? -errno : 0;
-}
-
 /* The sandboxes of root run as another user, who has to pass through. */
 static int make_dir(const char *path)
 {
@@ -82,29 +74,12 @@ static int make_dir(const char *path)
 static int replace_file(const char *dir, const char *name, const void *bytes, size_t len)
 {
 	jsl_autoclose int dir_fd = open_dir(dir);
-	jsl_autoclose int fd = -1;
-	ssize_t n;
+	jsl_autodraft struct jsl_draft draft = JSL_DRAFT_INIT;
+	int r = dir_fd < 0 ? dir_fd : jsl_draft_init(&draft, dir_fd, PART, 0600);
 
-	if (dir_fd < 0)
-		return dir_fd;
-	fd = openat(dir_fd, PART, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-	if (fd < 0 || (n = write(fd, bytes, len)) < 0)
-		return -errno;
-	if ((size_t)n < len)
-		return -ENOSPC;
-	if (fsync(fd) < 0 || renameat(dir_fd, PART, dir_fd, name) < 0 ||
-	    fsync(dir_fd) < 0)
-		return -errno;
-	return 0;
-}
-
-/* Returns the length, or -errno. */
-static ssize_t read_file(int dir_fd, const char *path, void *bytes, size_t size)
-{
-	jsl_autoclose int fd = openat(dir_fd, path, O_RDONLY | O_CLOEXEC);
-	ssize_t n = fd < 0 ? -1 : read(fd, bytes, size);
-
-	return n < 0 ? -errno : n;
+	if (r == 0)
+		r = jsl_file_write_all(draft.fd, bytes, len);
+	return r < 0 ? r : jsl_draft_commit(&draft, name, JSL_DRAFT_DURABLE);
 }
 
 static int lock_file(int dir_fd, const char *path)
@@ -137,7 +112,7 @@ static int store_id(const struct volume_disk *disk)
 	snprintf(text, sizeof(text), "%s/..", disk->dir);
 	/* The parent of a mount point may be unreadable, and then needs no sync. */
 	if (r == 0)
-		(void)sync_dir(text);
+		(void)jsl_file_sync_dir(AT_FDCWD, text);
 	return r;
 }
 
@@ -152,8 +127,8 @@ int volume_disk_renew_id(struct volume_disk *disk)
 /* *@ret_id is 0 if the file is damaged. */
 static int read_id(int dir_fd, uint64_t *ret_id)
 {
-	char text[2 * ID_DIGITS] = "";
-	ssize_t n = read_file(dir_fd, DISK_ID, text, sizeof(text) - 1);
+	char text[2 * ID_DIGITS];
+	ssize_t n = jsl_file_load_start(dir_fd, DISK_ID, text, sizeof(text));
 
 	*ret_id = parse_id(text, "\n");
 	return n < 0 ? (int)n : 0;
@@ -173,7 +148,7 @@ static int claim_disk(struct volume_disk *disk)
 	if (r < 0)
 		return r == -ENOENT ? volume_disk_renew_id(disk) : r;
 	/* A killed worker may have left a new volume that is not durable yet. */
-	return disk->id != 0 ? sync_dir(disk->dir) : -EBADMSG;
+	return disk->id != 0 ? jsl_file_sync_dir(AT_FDCWD, disk->dir) : -EBADMSG;
 }
 
 int volume_disk_open(struct volume_disk *ret_disk, const char *dir)
@@ -297,7 +272,7 @@ int volume_disk_prepare_repositories(const struct volume_disk *disk)
 	r = make_dir(path);
 	if (r == 0)
 		r = replace_file(path, VOLUME_PASSWORD, text, strlen(text));
-	return r < 0 ? r : sync_dir(disk->dir);
+	return r < 0 ? r : jsl_file_sync_dir(AT_FDCWD, disk->dir);
 }
 
 int volume_disk_list(const struct volume_disk *disk, int (*found)(void *arg, uint64_t id),
@@ -420,10 +395,10 @@ Volume__File *volume_file_decode(uint8_t *bytes, size_t n, uint64_t id)
 
 int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_file)
 {
-	uint8_t bytes[STATE_MAX];
+	uint8_t bytes[STATE_MAX + 1];
 	char path[PATH_MAX];
-	ssize_t n =
-		read_file(AT_FDCWD, path_of(disk, id, "", STATE, path), bytes, STATE_MAX);
+	ssize_t n = jsl_file_load_start(AT_FDCWD, path_of(disk, id, "", STATE, path),
+					bytes, sizeof(bytes));
 
 	if (n < 0)
 		return (int)n;
@@ -431,7 +406,7 @@ int volume_load(const struct volume_disk *disk, uint64_t id, Volume__File **ret_
 	if (*ret_file == NULL)
 		return -EBADMSG;
 	/* After a kill, a power cut could still bring the previous state back. */
-	return sync_dir(path_of(disk, id, "", "", path));
+	return jsl_file_sync_dir(AT_FDCWD, path_of(disk, id, "", "", path));
 }
 
 static int make_data_dirs(const struct volume_disk *disk, uint64_t id,
@@ -444,7 +419,7 @@ static int make_data_dirs(const struct volume_disk *disk, uint64_t id,
 		(void)rmdir(path_of(disk, id, NEW, dir_names[dir], path));
 		r = jsl_volume_make_dir(runner, path);
 		if (r == 0)
-			r = sync_dir(path);
+			r = jsl_file_sync_dir(AT_FDCWD, path);
 	}
 	return r;
 }
@@ -456,7 +431,7 @@ int volume_create(const struct volume_disk *disk, uint64_t id,
 	int r;
 
 	if (access(path_of(disk, id, "", "", path), F_OK) == 0)
-		return sync_dir(disk->dir);
+		return jsl_file_sync_dir(AT_FDCWD, disk->dir);
 	r = make_dir(path_of(disk, id, NEW, "", draft));
 	if (r == 0)
 		r = make_data_dirs(disk, id, runner);
@@ -464,7 +439,7 @@ int volume_create(const struct volume_disk *disk, uint64_t id,
 		r = replace_file(draft, STATE, jsl_blob_data(file), jsl_blob_len(file));
 	if (r < 0)
 		return r;
-	return rename(draft, path) < 0 ? -errno : sync_dir(disk->dir);
+	return rename(draft, path) < 0 ? -errno : jsl_file_sync_dir(AT_FDCWD, disk->dir);
 }
 
 int volume_save(const struct volume_disk *disk, uint64_t id, const struct jsl_blob *file)
@@ -489,5 +464,5 @@ int volume_remove(const struct volume_disk *disk, uint64_t id)
 	for (size_t i = 0; i < JSL_COUNT(files); i++)
 		if (remove(path_of(disk, id, "", files[i], path)) < 0 && errno != ENOENT)
 			return -errno;
-	return sync_dir(disk->dir);
+	return jsl_file_sync_dir(AT_FDCWD, disk->dir);
 }

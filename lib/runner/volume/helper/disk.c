@@ -14,6 +14,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/util.h"
 #include "runner/volume/helper/helper.h"
 
@@ -67,30 +68,18 @@ void write_at(int fd, const void *data, size_t len, uint64_t offset)
 {
 	/* A write of one byte into a hole takes a block. */
 	claim_space(fd, jsl_max(len, BLOCK_BYTES));
-	for (size_t done = 0; done < len;) {
-		ssize_t n = pwrite(fd, (const char *)data + done, len - done,
-				   (off_t)(offset + done));
-
-		if (n <= 0)
-			fail_to("write");
-		done += (size_t)n;
-	}
+	errno = -jsl_file_write_at(fd, data, len, offset);
+	if (errno != 0)
+		fail_to("write");
 }
 
 size_t read_at(int fd, void *ret_data, size_t len, uint64_t offset)
 {
-	size_t done = 0;
+	size_t done;
 
-	while (done < len) {
-		ssize_t n = pread(fd, (char *)ret_data + done, len - done,
-				  (off_t)(offset + done));
-
-		if (n < 0)
-			fail_to("read");
-		if (n == 0)
-			break;
-		done += (size_t)n;
-	}
+	errno = -jsl_file_read_at(fd, ret_data, len, offset, &done);
+	if (errno != 0)
+		fail_to("read");
 	return done;
 }
 
