@@ -30,6 +30,7 @@ dist_docguides_DATA = \
 docoperationsdir = $(docdir)/operations
 dist_docoperations_DATA = \
 	%D%/operations/api-keys.md \
+	%D%/operations/backups.md \
 	%D%/operations/cluster.md \
 	%D%/operations/install.md \
 	%D%/operations/kubernetes.md \
@@ -38,7 +39,6 @@ dist_docoperations_DATA = \
 	%D%/operations/recovery.md \
 	%D%/operations/security.md \
 	%D%/operations/sizing.md \
-	%D%/operations/snapshots.md \
 	%D%/operations/troubleshooting.md \
 	%D%/operations/upgrading.md \
 	%D%/operations/written-list.md
