@@ -70,6 +70,7 @@ dist_docinternals_DATA = \
 	%D%/internals/architecture.md \
 	%D%/internals/architecture.svg \
 	%D%/internals/contributing.md \
+	%D%/internals/platforms.md \
 	%D%/internals/proofs.md \
 	%D%/internals/protocols.md \
 	%D%/internals/releasing.md \
