@@ -15,7 +15,6 @@ dist_docguides_DATA = \
 	%D%/guides/hibernation.md \
 	%D%/guides/jobs.md \
 	%D%/guides/lambda.md \
-	%D%/guides/macos-windows.md \
 	%D%/guides/maven.md \
 	%D%/guides/passwords.md \
 	%D%/guides/products.md \

@@ -3,7 +3,7 @@
 # test-tags: ci
 """usage: [GUIDE_SHELL=zsh|pwsh] guide_curl.py
 
-Runs the commands of the page for macOS and Windows, by default in bash.
+Runs the curl commands of the guide for macOS and Windows, by default in bash.
 """
 
 import json
@@ -19,8 +19,8 @@ from fixture import SOURCE, DevCluster
 from guide import blocks
 
 SHELL = os.environ.get("GUIDE_SHELL", "bash")
-PAGE = (SOURCE / "doc/guides/macos-windows.md").read_text("utf-8")
-RELEASE, CREATE = blocks(PAGE, "sh")
+PAGE = (SOURCE / "doc/guides/maven.md").read_text("utf-8")
+CREATE, RELEASE = blocks(PAGE, "sh")
 LOGINS = dict(re.findall(r"^\| (.+) \| `(.*SECRET.*)` \|$", PAGE, re.M))
 PATH = "/functions/shop"
 SHOP = """
