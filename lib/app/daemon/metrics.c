@@ -163,7 +163,7 @@ static void put_jobs(struct evbuffer *out, const struct jsl_node_stats *s)
 		 s->queue.finished},
 		{"queue_workers", "Workers that accept jobs, as leader",
 		 s->queue.workers},
-		{"queue_slots", "Slots of those workers", s->queue.slots},
+		{"queue_slots", "Slots of the workers that accept jobs", s->queue.slots},
 		{"queue_bytes", "Bytes of payloads held, as leader", s->queue.bytes},
 		{"jobs_running", "Jobs running on this node", s->running},
 		{"jobs_held", "Unfinished jobs submitted at this node", s->held},
@@ -192,7 +192,7 @@ static void put_journal(struct evbuffer *out, const struct jsl_node_stats *s)
 		{"journal_current", "1 while this voter has caught up with the journal",
 		 usable && !lacking},
 		{"journal_lacking", "1 while this voter may lack entries", lacking},
-		{"journal_disk_full", "1 while writes of this voter wait for room",
+		{"journal_disk_full", "1 while writes of this voter wait for disk space",
 		 (s->conditions & JSL_NODE_DISK_FULL) != 0},
 		{"journal_last_index", "Index of the last entry", s->journal_last},
 		{"journal_durable_index", "Index of the last entry on this disk",
@@ -221,7 +221,7 @@ void jsl_metrics_node(struct evbuffer *out, const struct jsl_node_stats *stats)
 		   "TCP connections, or messages on them, refused", stats->links_refused);
 	put_jobs(out, stats);
 	put_journal(out, stats);
-	put_seconds(out, "lease_seconds", "The lease that the timing follows", "gauge",
+	put_seconds(out, "lease_seconds", "Current length of the leader's lease", "gauge",
 		    stats->lease_ms * 1000);
 }
 
@@ -244,13 +244,13 @@ static void put_disks(struct evbuffer *out, const Store__Disks *all, bool has_le
 	}
 	jsl_metrics_gauges(out, "disk_up", "1 while a worker serves the replicated disk",
 			   "disk", names, up, n);
-	jsl_metrics_gauges(out, "disk_owner", "Id of the worker that owns it, 0 for none",
+	jsl_metrics_gauges(out, "disk_owner", "Id of the disk's owner, 0 for none",
 			   "disk", names, owners, n);
 	jsl_metrics_gauges(out, "disk_epoch",
-			   "Its epoch, which grows with each new owner", "disk", names,
-			   epochs, n);
-	jsl_metrics_gauges(out, "disk_size_bytes", "Size of its device", "disk", names,
-			   sizes, n);
+			   "Epoch of the disk, which grows with each new owner", "disk",
+			   names, epochs, n);
+	jsl_metrics_gauges(out, "disk_size_bytes", "Size of the disk's device", "disk",
+			   names, sizes, n);
 }
 
 void jsl_metrics_health(struct evbuffer *out, struct jsl_health *health)
@@ -271,11 +271,11 @@ void jsl_metrics_health(struct evbuffer *out, struct jsl_health *health)
 	jsl_metrics_gauge(out, "voters", "Voters in the current list", s.voters);
 	jsl_metrics_gauge(out, "voters_sound", "Voters that count for a majority",
 			  s.sound_voters);
-	jsl_metrics_gauge(out, "files_incomplete", "Listed files that some voter lacks",
+	jsl_metrics_gauge(out, "files_incomplete", "Stored files that some voter lacks",
 			  facts->files.incomplete);
-	jsl_metrics_gauge(out, "files_endangered", "Listed files that no majority has",
+	jsl_metrics_gauge(out, "files_endangered", "Stored files that no majority has",
 			  facts->files.endangered);
-	jsl_metrics_gauge(out, "files_lost", "Listed files that no live voter has",
+	jsl_metrics_gauge(out, "files_lost", "Stored files that no live voter has",
 			  facts->files.lost);
 	if (facts->disks != NULL && facts->disks->n_of > 0)
 		put_disks(out, facts->disks, facts->leader != 0);
@@ -324,7 +324,7 @@ static void put_relay(struct evbuffer *out, const struct jsl_runner_stats *s)
 			     "Outbound connections of functions, by outcome", "outcome",
 			     outcomes, connections, JSL_COUNT(outcomes));
 	jsl_metrics_counters(out, "relay_bytes_total",
-			     "Bytes of those connections, by direction", "direction",
+			     "Bytes of outbound connections, by direction", "direction",
 			     directions, bytes, JSL_COUNT(directions));
 }
 
@@ -374,8 +374,8 @@ void jsl_metrics_http(struct evbuffer *out, const struct jsl_http_stats *s)
 		 s->malformed},
 		{"http_timeouts_total", "Requests that did not arrive in time",
 		 s->timeouts},
-		{"http_gone_total", "Clients that left before their answer", s->gone},
-		{"http_response_bytes_total", "Bytes sent in the bodies of answers",
+		{"http_gone_total", "Clients that left before their response", s->gone},
+		{"http_response_bytes_total", "Bytes sent in the bodies of responses",
 		 s->bytes_out},
 		{"http_accept_errors_total", "Connections that could not be accepted",
 		 s->accept_errors},
@@ -391,7 +391,7 @@ void jsl_metrics_http(struct evbuffer *out, const struct jsl_http_stats *s)
 void jsl_metrics_log(struct evbuffer *out, const struct jsl_logfile *lf)
 {
 	jsl_metrics_counter(out, "log_lines_lost_total",
-			    "Lines that could not be written", jsl_logfile_lost(lf));
+			    "Log lines that could not be written", jsl_logfile_lost(lf));
 }
 
 void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store,
@@ -407,9 +407,10 @@ void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store,
 			  s.unfinished);
 	jsl_metrics_gauge(out, "store_functions", "Stored versions of functions.",
 			  s.functions);
-	jsl_metrics_gauge(out, "store_keys", "Stored keys.", s.keys);
+	jsl_metrics_gauge(out, "store_keys", "Stored API keys.", s.keys);
 	jsl_metrics_gauge(out, "store_bytes", "Size of the store.", s.bytes);
-	jsl_metrics_gauge(out, "store_max_bytes", "Its limit, journal-mb.", s.max_bytes);
+	jsl_metrics_gauge(out, "store_max_bytes", "Limit of the store, journal-mb.",
+			  s.max_bytes);
 	jsl_metrics_counter(out, "store_accepted_total", "Jobs accepted as the leader.",
 			    s.accepted);
 	jsl_metrics_counter(out, "store_retried_total",
@@ -418,10 +419,10 @@ void jsl_metrics_store(struct evbuffer *out, const struct jsl_store *store,
 			    "Stored jobs that ended under this leader.", s.ended);
 	jsl_metrics_counter(out, "store_calls_total", "Calls taken as the leader.",
 			    s.calls);
-	jsl_metrics_counter(out, "store_evicted_total", "Jobs deleted early, for room.",
+	jsl_metrics_counter(out, "store_evicted_total", "Jobs evicted from a full store.",
 			    s.evicted);
 	jsl_metrics_counter(out, "store_refused_quota_total", "Requests over a quota.",
 			    s.refused_quota);
-	jsl_metrics_counter(out, "store_refused_full_total", "Requests without room.",
-			    s.refused_full);
+	jsl_metrics_counter(out, "store_refused_full_total",
+			    "Requests refused by a full store.", s.refused_full);
 }

@@ -17,10 +17,10 @@ static void write_bounds(const struct jsl_http_stats *http, struct evbuffer *out
 	for (int i = 0; i < JSL_RESOURCES_BOUNDED; i++)
 		names[i] = jsl_http_bound_str((enum jsl_resource)i);
 	jsl_metrics_counters(out, "gateway_over_bound_total",
-			     "Requests refused because their key was at a bound", "bound",
-			     names, http->over_bound, JSL_RESOURCES_BOUNDED);
+			     "Requests over an API key's limit of a shared resource",
+			     "bound", names, http->over_bound, JSL_RESOURCES_BOUNDED);
 	jsl_metrics_counter(out, "gateway_crowded_out_total",
-			    "Requests of keys refused because others had left no room",
+			    "Requests refused because a shared resource was exhausted",
 			    http->crowded_out);
 }
 
@@ -48,7 +48,7 @@ void jsl_gateway_metrics_write(void *arg, struct evbuffer *out)
 			    "Requests that the cache did not know", g->cache.misses);
 	jsl_metrics_counter(out, "cache_cleared_total",
 			    "Times that the cache was emptied", g->cache.generation);
-	jsl_metrics_gauge(out, "cache_entries", "Answers in the cache",
+	jsl_metrics_gauge(out, "cache_entries", "Responses in the cache",
 			  g->cache.map.count);
 	jsl_metrics_gauge(out, "cache_bytes", "Bytes of the cache in use",
 			  g->ledger.total[JSL_RESOURCE_CACHE]);
@@ -56,9 +56,7 @@ void jsl_gateway_metrics_write(void *arg, struct evbuffer *out)
 			    "Requests that waited for the job of an identical one",
 			    g->joined);
 	jsl_metrics_counter(out, "idempotency_replays_total",
-			    "Requests answered as the first one with their "
-			    "Idempotency-Key was",
-			    g->replayed);
+			    "Responses repeated for an Idempotency-Key", g->replayed);
 	jsl_metrics_gauge(out, "idempotency_keys", "Idempotency-Keys that are remembered",
 			  g->idempotency.map.count);
 	jsl_metrics_gauge(out, "flights", "Jobs that requests wait for", g->n_flights);

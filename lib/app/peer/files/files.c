@@ -363,19 +363,23 @@ void peer_files_metrics(const struct peer_files *f, struct evbuffer *out)
 	struct jsl_keeper_stats s = jsl_keeper_stats(f->opts.keeper);
 
 	jsl_metrics_gauge(out, "files", "Files on this voter's disk", s.on_disk.files);
-	jsl_metrics_gauge(out, "files_bytes", "Their size", s.on_disk.bytes);
-	jsl_metrics_gauge(out, "files_max_bytes", "Its limit, files-mb", max_mb << 20);
-	jsl_metrics_gauge(out, "files_disk_free_bytes", "Free space on that disk",
+	jsl_metrics_gauge(out, "files_bytes", "Size of the files on this voter's disk",
+			  s.on_disk.bytes);
+	jsl_metrics_gauge(out, "files_max_bytes", "Limit of all files, files-mb",
+			  max_mb << 20);
+	jsl_metrics_gauge(out, "files_disk_free_bytes",
+			  "Free space on the disk with the files",
 			  jsl_disk_free_bytes(f->disk));
-	jsl_metrics_gauge(out, "files_lacking", "Listed files that it has to fetch",
+	jsl_metrics_gauge(out, "files_lacking", "Files that this voter has to fetch",
 			  s.lacked.files);
-	jsl_metrics_gauge(out, "files_lacking_bytes", "Their size", s.lacked.bytes);
+	jsl_metrics_gauge(out, "files_lacking_bytes", "Size of the files to fetch",
+			  s.lacked.bytes);
 	jsl_metrics_counter(out, "files_fetched_total", "Files fetched from other nodes",
 			    s.fetched);
 	jsl_metrics_counter(out, "files_checked_total", "Files checked by their hash",
 			    s.checked);
 	jsl_metrics_counter(out, "files_damaged_total", "Files found damaged or missing",
 			    s.damaged);
-	jsl_metrics_counter(out, "files_deleted_total",
-			    "Unlisted files that were deleted", s.deleted);
+	jsl_metrics_counter(out, "files_deleted_total", "Unused files that were deleted",
+			    s.deleted);
 }
