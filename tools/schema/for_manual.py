@@ -1,18 +1,18 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Fills the generated parts of the reference page and of jsl-client(1).
 
-Such a part stands between two comments, "BEGIN fields.toml: NAME" and "END fields.toml".
+Such a part stands between two comments, "BEGIN FILE.toml: NAME" and "END FILE.toml".
 """
 
 import re
 import textwrap
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 import english
 import for_client
 from table import UINT32_MAX, Field, Option, Tables
 
-PART = re.compile(r"(BEGIN fields\.toml: (\w+).*\n)(?:.*\n)*?(?=.*END fields\.toml)")
+PART = re.compile(r"(BEGIN \S+\.toml: (\w+).*\n)(?:.*\n)*?(?=.*END \S+\.toml)")
 
 LINKS = {"source": "[source files](#source-files)", "file": "[files](#data-files)",
          "jar": "[libraries](#libraries)", "case": "[test cases](#test-cases)",
@@ -35,6 +35,10 @@ def code(text: str) -> str:
     return f"`{text}`" if text else ""
 
 
+def markdown_table(titles: list[str], rows: Iterable[Iterable[str]]) -> str:
+    return "".join(f"| {' | '.join(row)} |\n" for row in [titles, ["---"] * len(titles), *rows])
+
+
 def values(field: Field) -> str:
     if field.type == "integer" and field.max == UINT32_MAX:
         return f"integer, {field.min} or more"
@@ -51,7 +55,7 @@ def values(field: Field) -> str:
     return field.rule.text if field.rule else TYPES.get(field.type, "string")
 
 
-def markdown_table(fields: list[Field]) -> str:
+def field_table(fields: list[Field]) -> str:
     columns = {
         "Field": [code(f.name) for f in fields],
         "Header": [code(f.header) for f in fields],
@@ -60,8 +64,8 @@ def markdown_table(fields: list[Field]) -> str:
         "Default": ["required" if f.required else english.default(f) for f in fields],
         "Meaning": [english.meaning(f) for f in fields],
     }
-    used = [[title, "---", *cells] for title, cells in columns.items() if any(cells)]
-    return "".join(f"| {' | '.join(cells)} |\n" for cells in zip(*used))
+    used = {title: cells for title, cells in columns.items() if any(cells)}
+    return markdown_table(list(used), zip(*used.values()))
 
 
 def permissions(tables: Tables) -> str:
@@ -82,7 +86,7 @@ def reference_page(tables: Tables, text: str) -> str:
     def part(name: str) -> str:
         if name == "permissions":
             return f"\n{permissions(tables)}\n"
-        return f"\n{markdown_table(select(tables, name))}\n"
+        return f"\n{field_table(select(tables, name))}\n"
 
     return fill(text, part)
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""Prints one of the files that are generated from proto/fields.toml."""
+"""Prints one of the files that are generated from proto/fields.toml and the sources."""
 
 import argparse
 import sys
@@ -12,6 +12,7 @@ import for_manual
 import for_openapi
 import for_project
 import for_store
+import for_tables
 import table
 import wire
 
@@ -30,8 +31,8 @@ CONSTANT = {"fields.gen.h": for_store.constant, "fields.js": for_console.constan
 # These complete a file of the source tree.
 COMPLETED = {
     "openapi.json": (for_openapi.document, "lib/app/gateway/openapi.in.json"),
-    "fields.md": (for_manual.reference_page, "doc/reference/fields.md"),
-    "jsl-client.1": (for_manual.man_page, "man/jsl-client.1"),
+    "doc/reference/fields.md": (for_manual.reference_page, "doc/reference/fields.md"),
+    "man/jsl-client.1": (for_manual.man_page, "man/jsl-client.1"),
 }
 
 
@@ -41,6 +42,8 @@ def generate(source: Path, name: str) -> str:
     if name in GENERATED:
         constants = (CONSTANT[name](*item) for item in shared.items() if name in CONSTANT)
         return GENERATED[name](tables) + "".join(constants)
+    if name in for_tables.PAGES:
+        return for_tables.page(source, tables, name)
     complete, path = COMPLETED[name]
     return complete(tables, (source / path).read_text("utf-8"))
 
@@ -48,12 +51,12 @@ def generate(source: Path, name: str) -> str:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("source", type=Path, help="the top of the source tree")
-    parser.add_argument("name", choices=[*GENERATED, *COMPLETED])
+    parser.add_argument("name", choices=[*GENERATED, *COMPLETED, *for_tables.PAGES])
     args = parser.parse_args()
     try:
         sys.stdout.buffer.write(generate(args.source, args.name).encode())
     except table.SchemaError as error:
-        sys.exit(f"proto/fields.toml: {error}")
+        sys.exit(f"{error.file}: {error}")
 
 
 if __name__ == "__main__":

@@ -28,7 +28,11 @@ Inherit = Literal["always", "never", "code", "entry", "input", "comparison", "re
 
 
 class SchemaError(Exception):
-    """A mistake in the table. The text names the field and the remedy."""
+    """A mistake in a table. The text names the row and the remedy."""
+
+    def __init__(self, text: str, file: str = "proto/fields.toml") -> None:
+        super().__init__(text)
+        self.file = file
 
 
 @dataclasses.dataclass

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-2-Clause
 # test-tags: check plain
-# The documents agree with the tree: links, paths, lists, figures, metrics, problems, picture and C code.
+# The documents agree with the tree: links, paths, lists, figures, alerts, picture and C code.
 . "$(dirname "$0")/tree.sh"
 
 # anchors PAGE: prints the anchors of its headings, as GitHub makes them. \x60 is a backtick.
@@ -75,30 +75,18 @@ differ() {
 	LC_ALL=C comm -23 "$tmp/$1" "$tmp/$2" | sed "s|\$|: $3|" >>"$tmp/bad"
 }
 
-monitoring=doc/operations/monitoring.md
-metrics=doc/reference/monitoring.md
-
-# Metrics. In the sources, their names are in rows of tables and in calls of functions.
-sed -nE -e 's/^.*[{]"([a-z_]+)",.*$/\1/p' -e 's/^.*\((out|buf), "([a-z_]+)",.*$/\2/p' \
-	lib/app/daemon/metrics.c lib/app/peer/files/files.c lib/app/peer/host/metrics.c lib/app/gateway/admin/metrics.c \
-	lib/app/peer/volumes/report.c lib/app/gateway/stats/*.c | sed 's/^/jsl_/' | LC_ALL=C sort -u >"$tmp/counted"
-grep '^| [a-z]* | .jsl_' "$metrics" | grep -o 'jsl_[a-z_]*' | LC_ALL=C sort -u >"$tmp/described"
-[ -s "$tmp/counted" ] || echo "no metrics found" >>"$tmp/bad"
-differ counted described "a metric that $metrics does not describe"
-differ described counted "described in $metrics, but the sources have no such metric"
+# The alerts use only metrics that exist. schema.sh compares the two pages with the sources.
+sed -nE 's/^\* .(jsl_[a-z_]+).*/\1/p' doc/reference/monitoring.md | LC_ALL=C sort >"$tmp/metrics"
 grep -oh 'jsl_[a-z_]*' deploy/prometheus-rules.yml | LC_ALL=C sort -u >"$tmp/alerted"
-differ alerted counted "in deploy/prometheus-rules.yml, but the sources have no such metric"
+differ alerted metrics "in deploy/prometheus-rules.yml, but the sources have no such metric"
 
-# Each problem has a remedy and an alert. Three of them have alerts on metrics of their own.
-sed -nE 's/^\t\[JSL_[A-Z_]*PROBLEM[A-Z_()]+\] = "([a-z_]+)",$/\1/p' \
-	lib/app/daemon/problems.c lib/app/store/model/problems.c | LC_ALL=C sort >"$tmp/codes"
-sed -nE 's/^[|] .([a-z_]+). [|] (down|degraded|warning) [|].*/\1/p' "$monitoring" | LC_ALL=C sort >"$tmp/remedies"
+# Each problem has an alert. Three of them have alerts on metrics of their own.
+sed -nE '/BEGIN .*problems.toml/,/END /s/^[|] \x60([a-z_]+)\x60 [|].*/\1/p' doc/operations/monitoring.md |
+	LC_ALL=C sort >"$tmp/codes"
 {
 	sed -nE 's/.*[{]code=~?"([a-z_|]+)".*/\1/p' deploy/prometheus-rules.yml | tr '|' '\n'
 	printf '%s\n' no_leader no_worker worker_unfit
 } | LC_ALL=C sort >"$tmp/alarms"
-differ codes remedies "a problem that $monitoring does not describe"
-differ remedies codes "described in $monitoring, but the sources have no such problem"
 differ codes alarms "a problem without an alert in deploy/prometheus-rules.yml"
 differ alarms codes "in deploy/prometheus-rules.yml, but the sources have no such problem"
 
@@ -136,4 +124,4 @@ for page in README doc/library.md; do
 		fi
 	done
 done >>"$tmp/bad"
-finish "documents: $(wc -l <"$tmp/counted") metrics, $(wc -l <"$tmp/drawn") parts of the picture"
+finish "documents: $(wc -l <"$tmp/metrics") metrics, $(wc -l <"$tmp/drawn") parts of the picture"
