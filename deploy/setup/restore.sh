@@ -114,7 +114,7 @@ open_repository() {
 			"network. $(restic_errors)"
 	fi
 	fail "the repository has no backup of a cluster: give exactly the location that the lost" \
-		"cluster had. If that cluster made only daily backups, see recovery.md in the manual"
+		"cluster had. If that cluster made only daily backups, see backups.md in the manual"
 }
 
 # Prints the lines of the catalog on standard input for a person.

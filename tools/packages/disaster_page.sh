@@ -60,7 +60,7 @@ the_daily_backup_has_one_current_copy() {
 	add_keycloak_user early-bird
 	systemctl start jsl-backup
 	add_keycloak_user local-user
-	blocks sh 'Daily backups' | as_user /srv
+	blocks sh 'Daily backups' backups.md | as_user /srv
 	cp -a /var/backups/jsl $elsewhere/local
 	[ "$(find /var/backups/jsl -name config | wc -l)" = 1 ]
 }
@@ -74,7 +74,7 @@ setup_checks_the_repository() {
 	[ "$(md5sum /etc/jsl/jsl.conf)" = "$before" ]
 	refuses 'needs a remote location' $domain --repository /srv
 	refuses 'is not a directory' $domain --repository-credentials /tmp/wrong.env
-	blocks sh 'Keep a copy on another machine' | sed "s|https://s3.example.org|$s3|" |
+	blocks sh 'Use a remote repository' backups.md | sed "s|https://s3.example.org|$s3|" |
 		as_user /home/ada | grep 'snapshot-password to a safe place'
 	echo another >/tmp/password
 	refuses 'already has another password' $domain --repository-password /tmp/password
@@ -105,22 +105,24 @@ machine_with_the_daily_backup() {
 	add_user
 	install_and_log_in
 	cp -a $elsewhere/local /var/backups/jsl
-	blocks sh 'Restore a daily backup' recovery.md | as_user /srv
-	blocks sh 'Restore its volumes' recovery.md | as_user /srv
+	blocks sh 'Restore a daily backup' backups.md | as_user /srv
+	blocks sh 'Restore its volumes' backups.md | as_user /srv
 	check_users local
 	copy=$elsewhere/local/latest/snapshots
 	read_with_restic local-user "$copy/$id" $copy/password
 }
 
+restore_step() { blocks sh 'Restore from the remote repository' backups.md | sed -n "$1p" | grep .; }
+
 machine_with_the_remote_repository() {
 	add_user
-	blocks sh 'Install and log in' | head -n 1 | as_user /srv/debs
+	restore_step 1 | as_user /srv/debs
 	start_s3
 	cp $elsewhere/snapshot-password /home/ada
-	blocks sh 'Restore a lost cluster' | sed "s|https://s3.example.org|$s3|" | as_user /home/ada
+	restore_step 2 | sed "s|https://s3.example.org|$s3|" | as_user /home/ada
 	cp /etc/jsl/caddy-root.crt /usr/local/share/ca-certificates
 	update-ca-certificates >/dev/null
-	blocks sh 'Install and log in' | tail -n 1 | as_user /srv
+	restore_step 3 | as_user /srv
 	check_users remote
 	systemctl -q is-active jsl-remote-backup.timer
 	AWS_ACCESS_KEY_ID=jsl-key AWS_SECRET_ACCESS_KEY=jsl-secret \

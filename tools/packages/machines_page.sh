@@ -26,10 +26,11 @@ install_packages() {
 		as_user /srv/debs >/dev/null
 }
 
-# with_s3 HEADING: runs the commands of that section of production.md.
+# with_s3 HEADING: runs jsl-setup as that section of backups.md does.
 with_s3() {
 	printf 'AWS_ACCESS_KEY_ID=jsl-key\nAWS_SECRET_ACCESS_KEY=jsl-secret\n' >/home/ada/s3.env
-	blocks sh "$1" | sed 's|https://s3.example.org|http://10.0.0.1:8333|' | as_user /home/ada
+	blocks sh "$1" backups.md | grep jsl-setup | sed 's|https://s3.example.org|http://10.0.0.1:8333|' |
+		as_user /home/ada
 }
 
 # publish APPLICATIONS
@@ -38,7 +39,7 @@ publish() {
 	install_packages
 	jsl-setup $domain >/dev/null
 	refuses 'there is no remote repository' --invite
-	with_s3 'Keep a copy on another machine'
+	with_s3 'Use a remote repository'
 	log_in
 	cat >/srv/Page.java <<'END'
 public class Page implements com.sun.net.httpserver.HttpHandler {
@@ -108,7 +109,7 @@ take_snapshots() {
 
 restore() {
 	install_packages
-	with_s3 'Restore a lost cluster'
+	with_s3 'Restore from the remote repository'
 	log_in
 }
 

@@ -110,7 +110,7 @@ new_domain_keeps_own_sites() {
 backups_are_private_and_bounded() {
 	echo JSL_BACKUP_KEEP=2 >/etc/default/jsl-backup
 	for _ in 1 2 3; do
-		blocks sh 'Daily backups' | as_user $project
+		blocks sh 'Daily backups' backups.md | as_user $project
 	done
 	[ "$(stat -c '%U %a' /var/backups/jsl/jsl-* | xargs)" = 'root 700 root 700' ]
 }
@@ -153,7 +153,7 @@ busy_port_is_reported() {
 
 backup_restores_a_new_installation() {
 	jsl-setup $domain
-	blocks sh 'Restore a daily backup' recovery.md | as_user $project
+	blocks sh 'Restore a daily backup' backups.md | as_user $project
 	application_works
 	echo 'jsl-client keys' | as_user $project
 }

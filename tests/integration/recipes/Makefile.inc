@@ -1,4 +1,4 @@
-# The recipes of doc/operations/written-list.md and recovery.md, followed literally, and
+# The recipes of doc/operations/written-list.md, backups.md and recovery.md, followed literally, and
 # upgrades. To run some scenarios alone: make recipes SCENARIOS='backups.restore-*'.
 # SCENARIOS=--list names them all.
 EXTRA_DIST += %D%/earlier.md %D%/stored

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The recipes of doc/operations/recovery.md that restore a backup or start an empty store."""
+"""The recipes of backups.md and recovery.md that restore a backup or start an empty store."""
 
 import shutil
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Reads the recipes in doc/operations, and follows them.
 
-A recipe is a section with numbered steps. Each step begins with its place in bold, such as
+A recipe is a section with numbered steps that each begin with their place in bold, such as
 "**On each voter**". A test only says which machines a place stands for, and in which order. The
 blocks of the step then run on one machine after the other: `sh` has commands, and `conf` has
 sections for the configuration. A step that says "follow [RECIPE](…)" runs that recipe first: on the
@@ -18,7 +18,7 @@ from fixture import SOURCE, expect
 from machines import Machine
 
 MANUAL = SOURCE / "doc" / "operations"
-PAGES = ("written-list.md", "recovery.md", "upgrading.md",
+PAGES = ("written-list.md", "backups.md", "recovery.md", "upgrading.md",
          "../../tests/integration/recipes/earlier.md")
 ROOT_PATH = r"/(etc|var/lib|root)/"
 # jsl-client reads the token in /etc/jsl.
@@ -60,7 +60,7 @@ def read_recipes() -> dict[str, list[Step]]:
         parts = re.split(r"(?m)^#+ (.*)\n", (MANUAL / page).read_text(encoding="utf-8"))
         for title, text in zip(parts[1::2], parts[2::2]):
             steps = re.findall(r"(?m)^\d+\. (.*\n(?: .*\n|\n)*)", text)
-            if steps:
+            if any(step.startswith("**") for step in steps):
                 recipes[title] = [parse_step(title, step) for step in steps]
     return recipes
 
