@@ -12,6 +12,7 @@ wait_for "readiness" is_ready
 mkdir "$dir/user"
 cd "$dir/user"
 # The pages share the cluster. The first one lists all jobs and functions, so it needs an empty store.
+# clones.md uses the class that volumes.md defines.
 [ $# -gt 0 ] || set -- doc/guides/{jobs,functions,files,secrets,services,frameworks,releases,streams}.md \
 	doc/guides/{hibernation,volumes,background,clones}.md doc/operations/api-keys.md
 for page; do
