@@ -85,6 +85,9 @@ class Commands(unittest.TestCase):
     def test_it_runs_another_class(self) -> None:
         self.assertEqual(shop.client("exec", "--main 'Script$Other' -- 'a b' '' ü"), "other a b||ü")
         self.assertIn("Main class not found: Nope", shop.client("exec", "--main Nope", 1))
+        with owner.open("POST", "/functions/shop/exec", {"main": "Nope"}) as response:
+            *_, end = read_events(response)
+        self.assertEqual(json.loads(end["data"])["exit_code"], 1)
         owner.ok("PUT", "/functions/both", {"source": HANDLER})
         self.assertEqual(Script(owner, "both").client("exec", "--main 'Both$Tool'"), "tool")
 

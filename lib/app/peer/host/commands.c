@@ -175,9 +175,14 @@ static void set_reason(struct host_command *c, struct jsl_result why)
 		set_result(c, &why);
 }
 
+/* The agent exits with 0 after it has reported a missing class, where java exits with 1. */
 void host__command_exited(struct host_command *c, const struct jsl_result *result)
 {
-	set_result(c, result);
+	struct jsl_result as_java = *result;
+
+	if (result->status != JSL_STATUS_OK && result->exit_code == 0)
+		as_java.exit_code = 1;
+	set_result(c, &as_java);
 }
 
 void host__command_lost(struct host_command *c, const char *why)
