@@ -98,6 +98,11 @@ class Schedules(unittest.TestCase):
         self.assertIn("in quotes", client("schedule f 0 3 * * *", code=2).err)
         client("schedule f @daily --delete", code=2)
 
+    def test_a_warning_is_printed_once(self) -> None:
+        warned = answer({"name": "f", "version": 2, "schedule": None, "warnings": ["it is slow"]})
+        run = client("schedule f @daily --path /a", warned, warned)
+        self.assertEqual((len(run.requests), run.err.count("it is slow")), (2, 1))
+
     def test_time_zone(self) -> None:
         for command in "schedule", "deploy":
             run = client(f"{command} f --time-zone Asia/Tokyo", FUNCTION)

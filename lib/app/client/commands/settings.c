@@ -222,6 +222,14 @@ static void print_schedule(const struct client *c, const json_t *function)
 		client_complain("no run is planned: the owner's key needs --hosting");
 }
 
+/* Like ask(), but it leaves the warnings to the change that follows. */
+static json_t *get_quietly(const struct client *c, const char *name, const char *path)
+{
+	json_t *function = client_try_get(c, path);
+
+	return function != NULL ? function : ask(c, name, path, NULL, "version");
+}
+
 static int change_schedules(const struct client *c, const struct client_line *line,
 			    json_t *item)
 {
@@ -230,7 +238,7 @@ static int change_schedules(const struct client *c, const struct client_line *li
 
 	if (path == NULL)
 		return CLIENT_EXIT_USAGE;
-	before = ask(c, line->words[1], path, NULL, "version");
+	before = get_quietly(c, line->words[1], path);
 	list = before != NULL ? client_schedules_change(before, item) : NULL;
 	if (list == NULL)
 		return CLIENT_EXIT_CLUSTER;
