@@ -17,6 +17,7 @@ fuzz_targets = \
 	%D%/fuzz_directives \
 	%D%/fuzz_dns \
 	%D%/fuzz_dotenv \
+	%D%/fuzz_driver \
 	%D%/fuzz_project_file \
 	%D%/fuzz_encoding \
 	%D%/fuzz_events \
@@ -102,6 +103,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_datagram_SOURCES = %D%/fuzz_datagram.c $(fuzz_replay)
 %C%_fuzz_destination_SOURCES = %D%/fuzz_destination.c $(fuzz_replay)
 %C%_fuzz_dns_SOURCES = %D%/fuzz_dns.c $(fuzz_replay)
+%C%_fuzz_driver_SOURCES = %D%/fuzz_driver.c $(fuzz_replay)
+%C%_fuzz_driver_LDADD = lib/app/peer/libjsl-peer.la $(LDADD)
 %C%_fuzz_encoding_SOURCES = %D%/fuzz_encoding.c $(fuzz_replay)
 %C%_fuzz_encoding_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_project_file_SOURCES = %D%/fuzz_project_file.c $(fuzz_replay)

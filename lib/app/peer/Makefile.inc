@@ -14,6 +14,7 @@ noinst_LTLIBRARIES += %D%/libjsl-peer.la
 	%D%/store.c %D%/store.h \
 	%D%/disks/disks.c %D%/disks/disks.h %D%/disks/disks_int.h \
 	%D%/disks/driver.c %D%/disks/driver.h \
+	%D%/disks/driver_output.c %D%/disks/driver_output.h \
 	%D%/disks/jobs.c \
 	%D%/files/disk_watch.c %D%/files/disk_watch.h \
 	%D%/files/files.c %D%/files/files.h \

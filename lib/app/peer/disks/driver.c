@@ -19,13 +19,11 @@
 #include "app/peer/disks/driver.h"
 #include "base/cleanup.h"
 #include "base/clock.h"
-#include "base/utf8.h"
 #include "base/util.h"
 
 #define SEARCH_PATH "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 #define OPTION	    "JSL_DISK_OPTION_"
-#define CAUSE_MAX   300 /* bytes from the end of the standard error */
-#define READS_MAX   32	/* at a time, which empty a full pipe */
+#define READS_MAX   32 /* at a time, which empty a full pipe */
 
 enum { VARIABLES_MAX = 6 + JSL_DISK_OPTIONS_MAX };
 
@@ -41,19 +39,15 @@ static void close_event(struct event **event)
 		(void)close(fd);
 }
 
-static void read_output(struct driver_output *o)
+static void read_output(struct driver_pipe *o)
 {
-	const size_t half = sizeof(o->text) / 2;
+	char bytes[PIPE_BUF];
 	ssize_t n = 1;
 
 	for (int i = 0; o->event != NULL && n > 0 && i < READS_MAX; i++) {
-		if (o->len == sizeof(o->text) - 1) {
-			o->len -= half;
-			memmove(o->text, o->text + half, o->len);
-		}
-		n = read(event_get_fd(o->event), o->text + o->len,
-			 sizeof(o->text) - 1 - o->len);
-		o->len += n > 0 ? (size_t)n : 0;
+		n = read(event_get_fd(o->event), bytes, sizeof(bytes));
+		if (n > 0)
+			driver_output_add(&o->output, bytes, (size_t)n);
 	}
 	if (n == 0)
 		close_event(&o->event);
@@ -67,22 +61,18 @@ static void on_output(evutil_socket_t fd, short what, void *arg)
 }
 
 /* A process that the driver has left behind may keep the pipe open. */
-static const char *finish_output(struct driver_output *o)
+static void finish_output(struct driver_pipe *o)
 {
 	read_output(o);
 	close_event(&o->event);
-	while (o->len > 0 && isspace((unsigned char)o->text[o->len - 1]))
-		o->len--;
-	o->text[o->len] = '\0';
-	return o->text;
 }
 
 /* Returns the other end of the pipe, or -errno. */
-static int open_output(const struct driver *d, struct driver_output *o)
+static int open_output(const struct driver *d, struct driver_pipe *o)
 {
 	int ends[2];
 
-	o->len = 0;
+	o->output = (struct driver_output){0};
 	if (pipe2(ends, O_CLOEXEC) < 0)
 		return -errno;
 	o->event = event_new(d->owner->daemon->base, ends[0], EV_READ | EV_PERSIST,
@@ -98,24 +88,6 @@ static int open_output(const struct driver *d, struct driver_output *o)
 
 /* ---- the end ---- */
 
-static void explain_status(struct driver *d, int status)
-{
-	const char *cause = finish_output(&d->err);
-
-	cause += d->err.len - jsl_min(d->err.len, CAUSE_MAX);
-	if (cause[0] != '\0')
-		snprintf(d->error, sizeof(d->error), "the driver's %s has failed: %.*s",
-			 d->verb, CAUSE_MAX, cause);
-	else
-		snprintf(d->error, sizeof(d->error),
-			 "the driver's %s has failed with the %s %d, and gives no reason",
-			 d->verb, WIFEXITED(status) ? "exit code" : "signal",
-			 WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
-	for (char *at = d->error; (at = strpbrk(at, "\r\n\t")) != NULL;)
-		*at = ' ';
-	jsl_utf8_mask_controls(d->error);
-}
-
 /* A process that waits for a stalled disk may outlive its kill, so nobody waits for it.
  */
 static void time_out(struct driver *d)
@@ -127,7 +99,7 @@ static void time_out(struct driver *d)
 		 "the driver's %s has not finished within %" PRIu64
 		 " ms; check the storage, or raise volumes { driver-timeout-ms }",
 		 d->verb, d->owner->daemon->conf->volumes.driver_timeout_ms);
-	d->on_end(d->arg, d->error, "");
+	d->on_end(d->arg, d->error);
 }
 
 static void on_exit_or_limit(evutil_socket_t fd, short what, void *arg)
@@ -143,10 +115,11 @@ static void on_exit_or_limit(evutil_socket_t fd, short what, void *arg)
 	(void)waitpid(d->pid, &status, 0);
 	d->pid = 0;
 	close_event(&d->exit);
-	explain_status(d, status);
-	(void)finish_output(&d->out);
+	finish_output(&d->out);
+	finish_output(&d->err);
+	driver_output_explain(&d->err.output, d->verb, status, d->error);
 	if (!d->has_timed_out)
-		d->on_end(d->arg, status != 0 ? d->error : NULL, d->out.text);
+		d->on_end(d->arg, status != 0 ? d->error : NULL);
 }
 
 void driver_deinit(struct driver *d)

@@ -7,33 +7,31 @@
  * shell is involved, so the names and options of a disk stay text.
  */
 
-#include <limits.h>
 #include <sys/types.h>
 
 #include "app/daemon/daemon.h"
-#include "app/store/model/disks.h"
+#include "app/peer/disks/driver_output.h"
 
-struct driver_output {
-	struct event *event; /* has the pipe; NULL after its end */
-	size_t len;
-	char text[PATH_MAX]; /* the end of the output */
+struct driver_pipe {
+	struct event *event; /* has the descriptor; NULL after its end */
+	struct driver_output output;
 };
 
 /** Set the first three members, and zero the others. It can run one verb at a time. */
 struct driver {
 	struct daemon_node *owner;
 	/**
-	 * Called from the loop, once for each verb. @error is NULL after a success, and
-	 * @output is the standard output without its last line end. Both are borrowed.
+	 * Called from the loop, once for each verb. @error is borrowed. It is NULL after
+	 * a success, and then out.output has the standard output.
 	 */
-	void (*on_end)(void *arg, const char *error, const char *output);
+	void (*on_end)(void *arg, const char *error);
 	void *arg;
 
 	const char *verb;
 	pid_t pid;	    /* 0 once it is reaped, which may be long after on_end */
 	struct event *exit; /* has the pidfd, and the time limit */
 	bool has_timed_out;
-	struct driver_output out, err;
+	struct driver_pipe out, err;
 	char error[JSL_DISK_TEXT_MAX];
 };
 

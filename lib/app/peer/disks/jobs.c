@@ -67,16 +67,14 @@ static void end_job(struct peer_disk *d, const char *error)
 	}
 }
 
-static void on_verb_end(void *arg, const char *error, const char *output)
+static void on_verb_end(void *arg, const char *error)
 {
 	struct peer_disk *d = arg;
 
-	if (d->job == DISK_ATTACH && error == NULL) {
-		snprintf(d->dir, sizeof(d->dir), "%s", output);
-		if (output[0] != '/' || strchr(output, '\n') != NULL)
-			error = "the driver's attach must print the absolute path of a "
-				"directory, and nothing else";
-	}
+	if (d->job == DISK_ATTACH && error == NULL &&
+	    !driver_output_dir(&d->driver.out.output, d->dir))
+		error = "the driver's attach must print the absolute path of a "
+			"directory, and nothing else";
 	end_job(d, error);
 }
 
@@ -181,11 +179,10 @@ static uint64_t begin_due_job(struct peer_disk *d, uint64_t now_us)
 
 /* ---- checks ---- */
 
-static void on_check_end(void *arg, const char *error, const char *output)
+static void on_check_end(void *arg, const char *error)
 {
 	struct peer_disk *d = arg;
 
-	(void)output;
 	note(d, d->problem, error);
 	d->checked_us = jsl_now_us();
 	disks__wake(d->all);
@@ -216,7 +213,7 @@ static uint64_t begin_due_check(struct peer_disk *d, uint64_t now_us)
 	error = driver_run(&d->checker, "check", d->record, d->record->epoch,
 			   d->record->size_gb);
 	if (error != NULL)
-		on_check_end(d, error, "");
+		on_check_end(d, error);
 	return UINT64_MAX;
 }
 
