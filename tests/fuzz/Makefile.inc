@@ -20,6 +20,7 @@ fuzz_targets = \
 	%D%/fuzz_driver \
 	%D%/fuzz_project_file \
 	%D%/fuzz_encoding \
+	%D%/fuzz_enrollment \
 	%D%/fuzz_events \
 	%D%/fuzz_form \
 	%D%/fuzz_manifest \
@@ -28,6 +29,7 @@ fuzz_targets = \
 	%D%/fuzz_http \
 	%D%/fuzz_init \
 	%D%/fuzz_instance \
+	%D%/fuzz_invitation \
 	%D%/fuzz_job_request \
 	%D%/fuzz_journal \
 	%D%/fuzz_journal_files \
@@ -117,6 +119,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_manifest_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_task_files_SOURCES = %D%/fuzz_task_files.c $(fuzz_replay)
 %C%_fuzz_task_files_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_fuzz_enrollment_SOURCES = %D%/fuzz_enrollment.c $(fuzz_replay)
+%C%_fuzz_enrollment_LDADD = lib/app/peer/libjsl-peer.la lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_fuzz_events_SOURCES = %D%/fuzz_events.c $(fuzz_replay)
 %C%_fuzz_events_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_init_SOURCES = %D%/fuzz_init.c $(fuzz_replay)
@@ -130,6 +134,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_http_SOURCES = %D%/fuzz_http.c $(fuzz_replay) %D%/http_answers.c %D%/http_answers.h
 %C%_fuzz_http_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_instance_SOURCES = %D%/fuzz_instance.c $(fuzz_replay) $(fake_agent)
+%C%_fuzz_invitation_SOURCES = %D%/fuzz_invitation.c $(fuzz_replay)
+%C%_fuzz_invitation_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_fuzz_job_request_SOURCES = %D%/fuzz_job_request.c $(fuzz_replay)
 %C%_fuzz_job_request_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_journal_SOURCES = %D%/fuzz_journal.c $(fuzz_replay) $(fuzz_rows)

@@ -2,7 +2,8 @@
 /*
  * Reads the input as a configuration file. Its sections and keys are written in one
  * form and read again, which must give the same ones. A refusal must be one line that
- * begins with the file and the line number.
+ * begins with the file and the line number. A valid file must also keep its meaning as a
+ * list of settings, which is the form in which machines share it.
  */
 
 #include "config.h"
@@ -12,6 +13,7 @@
 
 #include "fuzz.h"
 #include "app/daemon/conf_int.h"
+#include "base/cleanup.h"
 
 static void write_string(FILE *f, const char *text)
 {
@@ -94,6 +96,53 @@ static void check_round_trip(const struct jsl_conf__items *items)
 	free(text);
 }
 
+struct settings {
+	char **of;
+	size_t n;
+};
+
+static int add_setting(void *arg, const char *setting)
+{
+	struct settings *all = arg;
+
+	MUST(jsl_conf_is_setting(setting));
+	all->of[all->n] = strdup(setting);
+	MUST(all->of[all->n++] != NULL);
+	return 0;
+}
+
+static int remove_setting(void *arg, const char *setting)
+{
+	struct settings *all = arg;
+	size_t i = 0;
+
+	while (i < all->n && strcmp(all->of[i], setting) != 0)
+		i++;
+	MUST(i < all->n);
+	free(all->of[i]);
+	all->of[i] = all->of[--all->n];
+	return 0;
+}
+
+static void check_settings(struct jsl_conf__items *items)
+{
+	jsl_autofree char **list = calloc(items->n + 1, sizeof(*list));
+	struct settings all = {.of = list};
+	struct jsl_conf__error err = {0};
+	struct jsl_conf__items again = {0};
+	jsl_autofree char *text = NULL;
+	size_t len;
+
+	MUST(list != NULL);
+	MUST(jsl_conf_each(&(struct jsl_conf){.items = items}, add_setting, &all) == 0);
+	MUST(jsl_conf_render((const char *const *)list, all.n, &text, &len) == 0);
+	MUST(jsl_conf__parse(text, len, &again, &err) == 0);
+	MUST(jsl_conf_each(&(struct jsl_conf){.items = &again}, remove_setting, &all) ==
+	     0);
+	MUST(all.n == 0);
+	jsl_conf__items_deinit(&again);
+}
+
 static void check_refusal(const char *errmsg)
 {
 	MUST(strncmp(errmsg, "conf:", 5) == 0);
@@ -123,6 +172,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	}
 	if (r < 0)
 		check_refusal(errmsg);
+	else
+		check_settings(&items);
 	jsl_conf__items_deinit(&items);
 	jsl_conf_free(conf);
 	free(text);

@@ -183,6 +183,9 @@ typedef int (*jsl_conf_setting_fn)(void *arg, const char *setting);
  */
 int jsl_conf_each(const struct jsl_conf *conf, jsl_conf_setting_fn fn, void *arg);
 
+/** True if @text has the form of such a setting. Its section and key may be unknown. */
+bool jsl_conf_is_setting(const char *text);
+
 /**
  * Write such settings as a file. The last value of a key counts. *@ret_text is given,
  * also on error. Returns 0 or -ENOMEM.

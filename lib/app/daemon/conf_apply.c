@@ -40,12 +40,18 @@ static bool is_of_jdk(const char *setting)
 	       prefix_len(setting) > strlen(JDK_PREFIX);
 }
 
+bool jsl_conf_is_setting(const char *text)
+{
+	size_t len = strcspn(text, "="), prefix = prefix_len(text);
+
+	return text[len] == '=' && prefix >= 2 && prefix < len &&
+	       (prefix == strcspn(text, ".") + 1 || is_of_jdk(text));
+}
+
 static int check_form(const char *setting, struct jsl_conf__error *err)
 {
-	size_t len = strspn(setting, NAME_CHARACTERS), prefix = prefix_len(setting);
-
-	if (setting[len] != '=' || prefix < 2 || prefix == len ||
-	    (prefix != strcspn(setting, ".") + 1 && !is_of_jdk(setting)))
+	if (setting[strspn(setting, NAME_CHARACTERS)] != '=' ||
+	    !jsl_conf_is_setting(setting))
 		return jsl_conf__fail(err, 0,
 				      "'%.80s' must be SECTION.KEY=VALUE, such as "
 				      "functions.max-heap-mb=4096",

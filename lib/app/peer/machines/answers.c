@@ -20,8 +20,8 @@
 
 #define INVITE_AGAIN "get a new token with jsl-setup --invite on a member"
 
-__attribute__((format(printf, 2, 3))) static void refuse(struct answer *a,
-							 const char *fmt, ...)
+__attribute__((format(printf, 2, 3))) static enum answer_action
+refuse(struct answer *a, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -29,6 +29,7 @@ __attribute__((format(printf, 2, 3))) static void refuse(struct answer *a,
 	vsnprintf(a->refusal, sizeof(a->refusal), fmt, ap);
 	va_end(ap);
 	a->reply.refusal = a->refusal;
+	return ANSWER_REFUSE;
 }
 
 static const Store__Machines *machines_of(const struct answer *a)
@@ -69,9 +70,8 @@ static bool is_at(const Store__Machine *m, const struct jsl_addr *client)
 }
 
 /* A removed machine still has the old secret, and must not fetch the new one. */
-static void answer_member(struct answer *a)
+static enum answer_action decide_member(struct answer *a, const Store__Machines *all)
 {
-	const Store__Machines *all = machines_of(a);
 	bool is_removed = false, is_current = false;
 
 	for (size_t i = 0; all != NULL && i < all->n_of; i++) {
@@ -81,10 +81,10 @@ static void answer_member(struct answer *a)
 		is_current |= !jsl_machine_is_removed(all->of[i]);
 	}
 	if (is_removed && !is_current)
-		refuse(a,
-		       "this machine has been removed; to use it again, " INVITE_AGAIN);
-	else
-		share(a, "a member");
+		return refuse(
+			a,
+			"this machine has been removed; to use it again, " INVITE_AGAIN);
+	return ANSWER_SHARE;
 }
 
 /* ---- for a new machine ---- */
@@ -140,42 +140,68 @@ static void send_claim(const struct answer *a, const Enroll__Request *request)
 	jsl_store_claim(a->store, &claim);
 }
 
-static void answer_invited(struct answer *a, const Enroll__Request *request)
+/* The address of a claim is stored and shown before its machine has ever started. */
+static bool is_well_formed(const Enroll__Request *request)
 {
-	Store__Machine *m = jsl_machine_of_claimant(machines_of(a), request->claimant);
-	const Store__Invitation *i = a->invitation;
-	bool claims = request->kind == ENROLL__REQUEST__KIND__CLAIM;
+	struct jsl_addr addr;
 
-	if (a->reply.time >= i->expires) {
-		refuse(a, "the token has expired; " INVITE_AGAIN);
-	} else if (i->has_machine && (m == NULL || m->id != i->machine)) {
-		refuse(a, "the token has been used by machine %" PRIu64 "; " INVITE_AGAIN,
-		       i->machine);
-	} else if (request->claimant.len != JSL_STORE_HASH_LEN ||
-		   request->n_addresses > CHANNEL_ADDRESSES ||
-		   (claims && request->n_addresses == 0)) {
-		refuse(a, "the request is malformed");
-	} else if (claims && !i->has_machine) {
-		send_claim(a, request);
-	} else {
-		a->reply.machine = m;
-		list_members(a);
-		if (claims)
-			share(a, "a new machine");
-	}
+	if (request->claimant.len != JSL_STORE_HASH_LEN ||
+	    request->n_addresses > CHANNEL_ADDRESSES)
+		return false;
+	return request->kind != ENROLL__REQUEST__KIND__CLAIM ||
+	       (request->n_addresses > 0 &&
+		jsl_addr_parse(&addr, request->addresses[0]) == 0);
+}
+
+static enum answer_action decide_invited(struct answer *a, const Store__Machines *all,
+					 const Enroll__Request *request)
+{
+	const Store__Machine *m = jsl_machine_of_claimant(all, request->claimant);
+	const Store__Invitation *i = a->invitation;
+
+	if (a->reply.time >= i->expires)
+		return refuse(a, "the token has expired; " INVITE_AGAIN);
+	if (i->has_machine && (m == NULL || m->id != i->machine))
+		return refuse(a,
+			      "the token has been used by machine %" PRIu64
+			      "; " INVITE_AGAIN,
+			      i->machine);
+	if (!is_well_formed(request))
+		return refuse(a, "the request is malformed");
+	if (request->kind != ENROLL__REQUEST__KIND__CLAIM)
+		return ANSWER_GREET;
+	return i->has_machine ? ANSWER_SHARE : ANSWER_CLAIM;
+}
+
+/* ---- for both ---- */
+
+enum answer_action answer_decide(struct answer *a, const Store__Machines *all,
+				 const Enroll__Request *request)
+{
+	if (!is_own_version(request->version))
+		return refuse(a,
+			      "it runs jsl " PACKAGE_VERSION
+			      ", and this machine has %.20s; "
+			      "install the same version on both",
+			      request->version);
+	return a->invitation != NULL ? decide_invited(a, all, request)
+				     : decide_member(a, all);
 }
 
 void answer_request(struct answer *a, const Enroll__Request *request)
 {
+	const Store__Machines *all = machines_of(a);
+	enum answer_action action;
+
 	enroll__reply__init(&a->reply);
 	a->reply.time = jsl_wall_us() / 1000;
-	if (!is_own_version(request->version))
-		refuse(a,
-		       "it runs jsl " PACKAGE_VERSION ", and this machine has %.20s; "
-		       "install the same version on both",
-		       request->version);
-	else if (a->invitation != NULL)
-		answer_invited(a, request);
-	else
-		answer_member(a);
+	action = answer_decide(a, all, request);
+	if (action == ANSWER_CLAIM) {
+		send_claim(a, request);
+	} else if (action != ANSWER_REFUSE && a->invitation != NULL) {
+		a->reply.machine = jsl_machine_of_claimant(all, request->claimant);
+		list_members(a);
+	}
+	if (action == ANSWER_SHARE)
+		share(a, a->invitation != NULL ? "a new machine" : "a member");
 }

@@ -27,6 +27,20 @@ struct answer {
 	char *members[ANSWER_MEMBERS_MAX];
 };
 
+enum answer_action {
+	ANSWER_REFUSE, /* reply.refusal says why */
+	ANSWER_GREET,  /* name the members */
+	ANSWER_CLAIM,  /* ask the leader to give the invitation to the sender */
+	ANSWER_SHARE   /* send the settings and the credentials */
+};
+
+/**
+ * The pure part of answer_request(). Of @a, it reads only client, invitation and
+ * reply.time. @all may be NULL.
+ */
+enum answer_action answer_decide(struct answer *a, const Store__Machines *all,
+				 const Enroll__Request *request);
+
 void answer_request(struct answer *a, const Enroll__Request *request);
 
 #endif

@@ -131,20 +131,9 @@ int install_file(const struct install *in, const char *path, ProtobufCBinaryData
 struct place {
 	const struct install *in;
 	const Enroll__Shared *shared;
-	const char *name;
+	const struct shared_place *place;
 	char *path;
 };
-
-/* The rest of the name of @file below the place, or NULL if it is elsewhere. */
-static const char *rest_of(const struct place *p, const Enroll__File *file)
-{
-	size_t len = strlen(p->name);
-
-	if (strncmp(file->name, p->name, len) != 0 || strstr(file->name, "/../") != NULL)
-		return NULL;
-	return file->name[len] == '\0' || file->name[len] == '/' ? file->name + len
-								 : NULL;
-}
 
 static int remove_if_obsolete(void *arg, const char *path)
 {
@@ -154,7 +143,7 @@ static int remove_if_obsolete(void *arg, const char *path)
 	int r;
 
 	for (size_t i = 0; i < p->shared->n_files; i++) {
-		const char *rest = rest_of(p, p->shared->files[i]);
+		const char *rest = shared_rest(p->place, p->shared->files[i]->name);
 
 		if (rest != NULL &&
 		    strcmp(rest + strspn(rest, "/"), own + strspn(own, "/")) == 0)
@@ -174,7 +163,7 @@ static int install_place(const struct install *in, const Enroll__Shared *shared,
 	const char *configured = shared_path(in->conf, in->self, index);
 	const char *name = shared_places[index].name;
 	jsl_autofree char *path = configured != NULL ? realpath(configured, NULL) : NULL;
-	struct place p = {in, shared, name, NULL};
+	struct place p = {in, shared, &shared_places[index], NULL};
 	bool has_any = false;
 	int r = 0;
 
@@ -182,7 +171,7 @@ static int install_place(const struct install *in, const Enroll__Shared *shared,
 		return daemon_fail(in->program, "out of memory");
 	p.path = path;
 	for (size_t i = 0; r == 0 && i < shared->n_files; i++) {
-		const char *rest = rest_of(&p, shared->files[i]);
+		const char *rest = shared_rest(p.place, shared->files[i]->name);
 		jsl_autofree char *target =
 			rest != NULL ? jsl_format("%s%s", path, rest) : NULL;
 
@@ -253,7 +242,7 @@ static int add_shared(struct draft *d, const char *setting)
 {
 	const char *key = setting + strcspn(setting, ".=");
 
-	if (*key != '.' || strchr(key, '=') == NULL)
+	if (!jsl_conf_is_setting(setting))
 		return -EINVAL;
 	if (strncmp(setting, "gateway.", strlen("gateway.")) != 0)
 		return add(d, strdup(setting));

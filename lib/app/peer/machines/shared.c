@@ -108,6 +108,19 @@ const char *shared_path(const struct jsl_conf *conf, const struct jsl_conf_node 
 	return paths[index];
 }
 
+const char *shared_rest(const struct shared_place *place, const char *name)
+{
+	size_t len = strlen(place->name);
+
+	if (strncmp(name, place->name, len) != 0 ||
+	    name[len] != (place->is_dir ? '/' : '\0'))
+		return NULL;
+	for (const char *at = name; (at = strstr(at, "/..")) != NULL; at++)
+		if (at[strlen("/..")] == '/' || at[strlen("/..")] == '\0')
+			return NULL;
+	return name + len;
+}
+
 char *shared_beside(const char *config, const char *name)
 {
 	const char *slash = strrchr(config, '/');

@@ -33,6 +33,12 @@ const struct jsl_conf_node *shared_gateway(const struct jsl_conf *conf,
 const char *shared_path(const struct jsl_conf *conf, const struct jsl_conf_node *self,
 			size_t index);
 
+/**
+ * The rest of the @name of a shared file after @place: a slash and a path for a
+ * directory, and otherwise empty. Returns NULL if the file lies elsewhere.
+ */
+const char *shared_rest(const struct shared_place *place, const char *name);
+
 /** The path of @name beside the file @config (given), or NULL without memory. */
 char *shared_beside(const char *config, const char *name);
 
