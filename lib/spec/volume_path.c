@@ -99,12 +99,8 @@ const char *jsl_volume_path_check(const char *path)
 	return why != NULL ? why : check_place(clean);
 }
 
-const char *jsl_volume_path_check_new(const char *path)
+static const char *check_foreign_forms(const char *path)
 {
-	const char *why = jsl_volume_path_check(path);
-
-	if (why != NULL)
-		return why;
 	if (strpbrk(path, ":\\") != NULL)
 		return "it contains ':' or '\\', but jsl mounts no directory of your "
 		       "machine and has no mount options; name only the directory that "
@@ -120,6 +116,19 @@ const char *jsl_volume_path_check_new(const char *path)
 		return "it has a space at its start or at the end of a name; remove the "
 		       "space";
 	return NULL;
+}
+
+/* A volume keeps the clean path, so that must pass: "./~" becomes "~". */
+const char *jsl_volume_path_check_new(const char *path)
+{
+	const char *why = jsl_volume_path_check(path);
+	char clean[JSL_VOLUME_PATH_SIZE] = "";
+
+	if (why != NULL)
+		return why;
+	jsl_volume_path_clean(path, clean);
+	why = jsl_volume_path_check(clean);
+	return why != NULL ? why : check_foreign_forms(clean);
 }
 
 bool jsl_volume_entry_clean(const char *path, char ret_clean[JSL_VOLUME_ENTRY_SIZE])

@@ -54,6 +54,7 @@ fuzz_targets = \
 	%D%/fuzz_task_files \
 	%D%/fuzz_tests \
 	%D%/fuzz_transfer \
+	%D%/fuzz_volume_path \
 	%D%/fuzz_voters \
 	%D%/fuzz_zone
 c_tests += $(fuzz_targets)
@@ -166,4 +167,5 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_tests_SOURCES = %D%/fuzz_tests.c $(fuzz_replay)
 %C%_fuzz_transfer_SOURCES = %D%/fuzz_transfer.c $(fuzz_replay)
 %C%_fuzz_transfer_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
+%C%_fuzz_volume_path_SOURCES = %D%/fuzz_volume_path.c $(fuzz_replay)
 %C%_fuzz_voters_SOURCES = %D%/fuzz_voters.c $(fuzz_replay)
