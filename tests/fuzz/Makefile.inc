@@ -3,11 +3,13 @@
 fuzz_targets = \
 	%D%/fuzz_accept \
 	%D%/fuzz_answers \
+	%D%/fuzz_archive_end \
 	%D%/fuzz_aws \
 	%D%/fuzz_backup \
 	%D%/fuzz_call \
 	%D%/fuzz_call_http \
 	%D%/fuzz_case_file \
+	%D%/fuzz_challenge \
 	%D%/fuzz_class_list \
 	%D%/fuzz_compare \
 	%D%/fuzz_conf \
@@ -83,6 +85,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_accept_LDADD = lib/app/daemon/libjsl-daemon.la $(LDADD)
 %C%_fuzz_answers_SOURCES = %D%/fuzz_answers.c $(fuzz_replay) $(fuzz_client)
 %C%_fuzz_answers_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_fuzz_archive_end_SOURCES = %D%/fuzz_archive_end.c $(fuzz_replay)
+%C%_fuzz_archive_end_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_aws_SOURCES = %D%/fuzz_aws.c $(fuzz_replay)
 %C%_fuzz_aws_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_backup_SOURCES = %D%/fuzz_backup.c $(fuzz_replay) $(fuzz_rows) $(fuzz_leader)
@@ -93,6 +97,8 @@ $(fuzz_targets): private AM_LDFLAGS += $(fuzz_ldflags)
 %C%_fuzz_call_http_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_case_file_SOURCES = %D%/fuzz_case_file.c $(fuzz_replay)
 %C%_fuzz_case_file_LDADD = lib/app/client/libjsl-client.la $(LDADD)
+%C%_fuzz_challenge_SOURCES = %D%/fuzz_challenge.c $(fuzz_replay)
+%C%_fuzz_challenge_LDADD = lib/app/gateway/libjsl-gateway.la $(LDADD)
 %C%_fuzz_class_list_SOURCES = %D%/fuzz_class_list.c $(fuzz_replay)
 %C%_fuzz_class_list_LDADD = lib/app/client/libjsl-client.la $(LDADD)
 %C%_fuzz_compare_SOURCES = %D%/fuzz_compare.c $(plain_compare) $(fuzz_replay)

@@ -12,6 +12,7 @@
 
 #include "io/sock.h"
 #include "runner/network/dns.h"
+#include "spec/reach.h"
 
 #define TTL_S		    30 /* getaddrinfo() hides the real one; this is Java's own default */
 #define POINTER_TO_QUESTION (NS_CMPRSFLGS << 8 | NS_HFIXEDSZ)
@@ -56,6 +57,25 @@ bool jsl_runner__dns_decode(struct jsl_runner__dns_query *ret_q, const uint8_t *
 	memcpy(ret_q->wire, bytes, end);
 	memcpy(ret_q->name, name, strnlen(name, sizeof(ret_q->name) - 1));
 	return true;
+}
+
+const char *jsl_runner__dns_select(struct jsl_runner__dns_answer *answer,
+				   const struct jsl_io_found *found)
+{
+	const char *refused = NULL;
+
+	for (size_t i = 0; i < found->n; i++) {
+		const char *kind = jsl_reach_refusal(&(struct jsl_reach){
+			.addr = found->addrs[i],
+			.grant = JSL_GRANT_PUBLIC,
+			.own = found->routes[i] == JSL_IO_ROUTE_LOCAL});
+
+		if (kind != NULL)
+			refused = kind;
+		else if (found->routes[i] == JSL_IO_ROUTE_REMOTE)
+			answer->addrs[answer->n++] = found->addrs[i];
+	}
+	return refused;
 }
 
 /* Returns the end of the record. */

@@ -31,6 +31,13 @@ struct jsl_runner__dns_answer {
 bool jsl_runner__dns_decode(struct jsl_runner__dns_query *ret_q, const uint8_t *bytes,
 			    size_t len);
 
+/**
+ * Add to the empty @answer the addresses of @found that "*" allows and the worker can
+ * reach. Returns NULL, or the kind of an address that "*" does not allow (static).
+ */
+const char *jsl_runner__dns_select(struct jsl_runner__dns_answer *answer,
+				   const struct jsl_io_found *found);
+
 /** Write the response with the addresses of the family of @q. Returns its length. */
 size_t jsl_runner__dns_encode(const struct jsl_runner__dns_query *q,
 			      const struct jsl_runner__dns_answer *answer,

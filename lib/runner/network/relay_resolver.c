@@ -93,19 +93,8 @@ static void refuse(const struct query *q, const char *kind)
 static void answer_with(const struct query *q, const struct jsl_io_found *found)
 {
 	struct jsl_runner__dns_answer answer = {.code = ns_r_noerror};
-	const char *refused = NULL;
+	const char *refused = jsl_runner__dns_select(&answer, found);
 
-	for (size_t i = 0; i < found->n; i++) {
-		const char *kind = jsl_reach_refusal(&(struct jsl_reach){
-			.addr = found->addrs[i],
-			.grant = JSL_GRANT_PUBLIC,
-			.own = found->routes[i] == JSL_IO_ROUTE_LOCAL});
-
-		if (kind != NULL)
-			refused = kind;
-		else if (found->routes[i] == JSL_IO_ROUTE_REMOTE)
-			answer.addrs[answer.n++] = found->addrs[i];
-	}
 	if (answer.n > 0)
 		conclude(q, &answer);
 	else if (refused != NULL)

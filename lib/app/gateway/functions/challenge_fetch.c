@@ -73,8 +73,7 @@ struct jsl_blob *jsl_challenge_request(const char *host, const char *token)
 	return text != NULL ? jsl_blob_new(text, strlen(text)) : NULL;
 }
 
-/* Returns the host (given), or NULL. *@ret_token points into the same memory. */
-static char *read_request(const struct jsl_blob *data, const char **ret_token)
+char *jsl_challenge_read_request(const struct jsl_blob *data, const char **ret_token)
 {
 	size_t len = jsl_blob_len(data) - 1;
 	jsl_autofree char *host = NULL;
@@ -93,8 +92,7 @@ static char *read_request(const struct jsl_blob *data, const char **ret_token)
 	return jsl_steal(&host);
 }
 
-/* Returns the thumbprint (given) if @response has "TOKEN.THUMBPRINT", or else NULL. */
-static struct jsl_blob *read_response(const char *response, const char *token)
+struct jsl_blob *jsl_challenge_read_response(const char *response, const char *token)
 {
 	const char *body = strstr(response, "\r\n\r\n");
 	size_t len = strlen(token);
@@ -148,7 +146,7 @@ static void on_event(struct bufferevent *connection, short what, void *arg)
 	if (what == BEV_EVENT_CONNECTED)
 		return;
 	response[bufferevent_read(connection, response, RESPONSE_MAX)] = '\0';
-	finish(f, read_response(response, f->token));
+	finish(f, jsl_challenge_read_response(response, f->token));
 }
 
 static bool send_request(struct fetch *f, const char *host)
@@ -183,7 +181,7 @@ void jsl_challenge_fetch(struct jsl_challenge_fetcher *fetcher,
 			 const struct jsl_node_request *request)
 {
 	const char *token = NULL;
-	jsl_autofree char *host = read_request(request->data, &token);
+	jsl_autofree char *host = jsl_challenge_read_request(request->data, &token);
 	struct fetch *f =
 		host != NULL && fetcher->n < FETCHES_MAX ? calloc(1, sizeof(*f)) : NULL;
 

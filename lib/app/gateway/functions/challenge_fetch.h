@@ -39,6 +39,15 @@ bool jsl_challenge_is_thumbprint(const void *data, size_t len);
 /** The request (given) for a valid @host and @token, or NULL without memory. */
 struct jsl_blob *jsl_challenge_request(const char *host, const char *token);
 
+/**
+ * Returns the host (given) of the request @data, which has at least its kind, or NULL.
+ * *@ret_token points into the same memory.
+ */
+char *jsl_challenge_read_request(const struct jsl_blob *data, const char **ret_token);
+
+/** Returns the thumbprint (given) if @response has "TOKEN.THUMBPRINT", or else NULL. */
+struct jsl_blob *jsl_challenge_read_response(const char *response, const char *token);
+
 void jsl_challenge_fetcher_init(struct jsl_challenge_fetcher *fetcher,
 				struct event_base *base, struct jsl_node *node);
 
