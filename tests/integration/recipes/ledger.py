@@ -28,6 +28,9 @@ APPLICATION_SETTINGS: dict[str, object] = {
     "limits": {"disk_mb": 64}, "max_body_mb": 10, "services": ["shop"], "stream": True}
 PROTECTED_SETTINGS: dict[str, object] = {
     "access": "public", "access_log": True, "schedule": "0 0 29 2 *", "time_zone": "Europe/Berlin"}
+SCHEDULED_SETTINGS: dict[str, object] = {
+    "class_archive": False, "schedules": [{"times": "0 0 29 2 *", "path": "/leap"},
+                                          {"times": "0 1 29 2 *", "exec": ["clean"], "main": "H"}]}
 SERVICE_CODE = """public class S {
     public static void main(String[] args) throws Exception {
         for (int port : new int[] {8080, 9000}) {
@@ -153,6 +156,13 @@ class Ledger:
         stored = gateway.get(path)
         self.answers[path] = {
             name: stored[name] for name in ("request", *SERVICE_SETTINGS) if name in stored}
+
+    def add_scheduled(self, gateway: Gateway) -> None:
+        """Stores fields of store format 5. This needs a real JDK."""
+        path = "/functions/clock"
+        gateway.store("PUT", path, {"source": HANDLER_CODE} | SCHEDULED_SETTINGS)
+        stored = gateway.get(path)
+        self.answers[path] = {name: stored[name] for name in ("request", "schedules")}
 
     def add_key(self, gateway: Gateway) -> str:
         def made() -> bool:  # A repeated request finds the key, and gets no secret.

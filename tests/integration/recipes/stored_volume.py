@@ -68,6 +68,7 @@ def snapshots(gateway: Gateway) -> list[dict[str, Any]]:
 def fill_attic(gateway: Gateway) -> None:
     gateway.store("PUT", "/functions/attic", SETTINGS | {"owner": "host"})
     gateway.store("PUT", "/fn/attic/", "kept")
+    gateway.store("PUT", "/functions/attic/password", {"password": "stays with the volume"})
     wait_until_ready(gateway, "/volumes/attic")
     gateway.ok("DELETE", "/functions/attic")
 

@@ -4,7 +4,8 @@
 stored/VERSION.tar.xz has the data directories of a cluster of that version, its configuration, and
 a ledger of their contents. From 0.3.0 on it also has a backup, and from 0.4.0 on function logs, a
 saved login and a project. From 0.5.0 on it has volumes with snapshots and an export, an access log
-and a background service. The scenario `keep` makes that file; see doc/internals/releasing.md.
+and a background service, and from 0.6.0 on scheduled calls, a replicated disk and records of
+machines. The scenario `keep` makes that file; see doc/internals/releasing.md.
 """
 
 import copy
@@ -19,6 +20,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from typing import Any
 
+import stored_machines
 import stored_volume
 from backups import restore_at
 from fixture import BIN, SOURCE, expect, release_programs, same, wait_for
@@ -136,11 +138,15 @@ def stored(s: Scenario, version: str) -> None:
         s.use_real_jdk()
     s.set_up([*s.nodes(voters + "G"), s.admin], facts["configuration"])
     s.front.configure(GATEWAY_SECTION)
+    if has_disk := (s.top / stored_machines.STORAGE).exists():
+        stored_machines.install_driver(s, s.peers(voters))
     for machine in s.peers(voters):
         machine.start()
     s.front.start(GATEWAY)
     first_epoch = wait_for("a leader", lambda: epoch(s, voters[0]))
     expect(first_epoch > facts["epoch"], f"the epoch was {facts['epoch']}, and is {first_epoch}")
+    if has_disk:
+        stored_machines.check_and_resume(s.gateway)
     s.check(voters)
     if has_project:
         use_log_and_project(s)
@@ -153,12 +159,14 @@ def stored(s: Scenario, version: str) -> None:
     if (s.top / BACKUP).exists():
         s.ledger = Ledger(**facts["ledger"])
         shutil.copy(s.top / BACKUP, s.peer(1).root / "root")
+        s.peer(1).config.write_text(stored_machines.configuration_without_driver(s, s.peer(1)))
         restore_at(s, voters)
 
 
 def fill_and_back_up(s: Scenario, voters: str) -> list[dict[str, Any]]:
     """Returns the snapshots of the volume."""
     s.use_real_jdk()
+    stored_machines.install_driver(s, s.peers(voters))
     use_for_long(s)
     s.ledger.run_job(s.gateway)
     s.ledger.add_file(s.gateway)
@@ -166,7 +174,9 @@ def fill_and_back_up(s: Scenario, voters: str) -> list[dict[str, Any]]:
     s.ledger.add_application(s.gateway)
     s.ledger.add_protected(s.gateway)
     s.ledger.add_service(s.gateway)
+    s.ledger.add_scheduled(s.gateway)
     snapshots = stored_volume.fill(s.gateway, s.top / EXPORT)
+    s.ledger.answers["/volumes/attic"] = {"has_password": True}
     s.admin.run(f"""jsl-client init project --concurrency 5 --memory-mb 128 --hibernate \\
             --access-log --schedule '0 0 29 2 *' --time-zone Asia/Kolkata
         jsl-client login kept {s.gateway.url()} <../../etc/jsl/token""", IN_PROJECT)
@@ -175,6 +185,9 @@ def fill_and_back_up(s: Scenario, voters: str) -> list[dict[str, Any]]:
     wait_for_log_on_disk(s, "club", "first-visit")
     s.check(voters)
     s.follow({}, "Make a backup")
+    # A restored cluster with a disk is healthy only after an adoption, so the backup has none.
+    stored_machines.add_disk(s.gateway)
+    stored_machines.drain_and_invite(s.gateway)
     s.wait_for_copies(voters)
     return snapshots
 
@@ -188,14 +201,15 @@ def keep(s: Scenario) -> None:
     expect(os.getuid() == 0, "run this as root, so that the volume belongs to the user of the jobs")
     voters = "124"
     snapshots = fill_and_back_up(s, voters)
+    configuration = stored_machines.configuration_without_driver(s, s.peer(1)).replace(s.runner, "")
     facts = {"voters": voters, "epoch": epoch(s, "1"), "ledger": dataclasses.asdict(s.ledger),
-             "configuration": s.peer(1).config.read_text().replace(s.runner, ""),
-             "snapshots": snapshots}
+             "configuration": configuration, "snapshots": snapshots}
     s.end()
     (s.top / "facts.json").write_text(json.dumps(facts, indent=1))
     directories = [machine.data.relative_to(s.top) for machine in s.peers(voters)]
     directories += [path.relative_to(s.top)
-                    for pattern in (PROJECT, EXPORT, LOGS, INSTANCES, VOLUMES)
+                    for pattern in (PROJECT, EXPORT, LOGS, INSTANCES, VOLUMES,
+                                    stored_machines.STORAGE)
                     for path in s.top.glob(pattern)]
     for journal in s.top.glob("*/var/lib/jsl/peer-*/journal-*"):
         subprocess.run(["fallocate", "--dig-holes", journal], check=True)
