@@ -175,7 +175,7 @@ static void set_reason(struct host_command *c, struct jsl_result why)
 		set_result(c, &why);
 }
 
-/* The agent exits with 0 after it has reported a missing class, where java exits with 1. */
+/* After it has reported a missing class, the agent exits with 0, and java with 1. */
 void host__command_exited(struct host_command *c, const struct jsl_result *result)
 {
 	struct jsl_result as_java = *result;
