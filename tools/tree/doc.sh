@@ -12,13 +12,13 @@ anchors() {
 pages=$(find doc -name '*.md' | LC_ALL=C sort)
 
 for page in README $pages; do
-	grep -o '](\([^):]*\))' "$page" | sed 's/^](//; s/)$//' | while IFS='#' read -r file anchor; do
-		to=$(dirname "$page")/${file:-$(basename "$page")}
-		if [ ! -e "$to" ]; then
-			echo "$page: links to $to, which does not exist"
-		elif [ -n "$anchor" ] && ! anchors "$to" | grep -qxFe "$anchor"; then
-			echo "$page: links to $to#$anchor, but there is no such heading"
-		fi
+	anchors "$page" | sed "s|^|$page#|"
+done >"$tmp/anchors"
+for page in README $pages; do
+	folder=$(dirname "$page")
+	grep -o '](\([^):]*\))' "$page" | sed "s|^](#|](${page##*/}#|; s|^](|$folder/|; s|)\$||" |
+		xargs -r realpath -ms --relative-to=. | grep -vxFf "$tmp/anchors" | while read -r to; do
+		[ -e "$to" ] || echo "$page: links to $to, but there is no such file or heading"
 	done
 done >>"$tmp/bad"
 
