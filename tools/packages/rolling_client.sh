@@ -6,6 +6,7 @@ set -euo pipefail
 mkdir -p /root/jsl/client
 cd /root/jsl/client
 umask 077
+LEDGERS='1 2 3'
 export JSL_TOKEN_FILE=/root/jsl/token PASSWORD='pässword of the function'
 
 fail() {
@@ -112,7 +113,7 @@ import java.nio.file.*;
 public class Diary implements com.sun.net.httpserver.HttpHandler {
 	public void handle(com.sun.net.httpserver.HttpExchange exchange) throws java.io.IOException {
 		Path file = Files.write(Path.of("/data/text"), exchange.getRequestBody().readAllBytes(),
-			StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+			StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
 		exchange.sendResponseHeaders(200, 0);
 		Files.copy(file, exchange.getResponseBody());
 		exchange.close();
@@ -131,6 +132,35 @@ check_diary() {
 	same "the diary" old+new "$(write_diary +new)"
 	jsl volume diary import diary.tar --yes
 	same "the imported diary" old "$(write_diary '')"
+}
+
+# Each machine has the volume of one ledger, to which the load appends consecutive numbers.
+create_ledgers() {
+	local n
+	for n in $LEDGERS; do
+		jsl deploy "ledger$n" Diary.java --volume /data --volume-mb 1000 --access public
+		: >"written$n"
+	done
+	same "the workers of the ledgers" '[1,2,3]' \
+		"$(jsl volumes --json | jq -sc 'map(select(.name | startswith("ledger")).worker) | sort')"
+}
+
+append() { curl -sS -m 90 --fail-with-body -d "$2" "$(cat gateway)/fn/ledger$1/" 2>&1; }
+
+append_in_loop() {
+	local n response
+	for ((n = 1; ; n++)); do
+		[ ! -e stop ] || return 0
+		response=$(append "$1" "$n,") || fail "write $n to ledger $1: $response"
+		printf '%d,' $n >>"written$1"
+		sleep 0.05
+	done
+}
+
+check_ledgers() {
+	local n
+	for n in $LEDGERS; do same "ledger $n" "$(cat "written$n")" "$(append "$n" '')"; done
+	echo "the volumes have all $(cat written? | tr -dc , | wc -c) writes of the load, each once"
 }
 
 fill() {
@@ -153,6 +183,7 @@ fill() {
 	echo 12 | jsl submit --function square >finished.job
 	create_project
 	create_diary
+	create_ledgers
 	check_contents
 	jsl backup previous.backup
 }
@@ -203,9 +234,11 @@ submit_in_loop() {
 
 # Runs until finish_load. Any output is a failure.
 load() {
+	local n
 	exec >>failures 2>&1
 	call_in_loop &
 	call_in_loop &
+	for n in $LEDGERS; do append_in_loop "$n" & done
 	submit_in_loop
 	wait
 }
@@ -234,6 +267,7 @@ finish_load() {
 		same "job $n" $((n * n)) "$(jsl show "$job" </dev/null)"
 	done <submitted
 	echo "all $(wc -l <calls) calls and $(wc -l <submitted) jobs of the load succeeded"
+	check_ledgers
 }
 
 case ${1:-} in
