@@ -50,7 +50,7 @@ def drain_and_invite(gateway: Gateway) -> None:
 def add_disk(gateway: Gateway) -> None:
     gateway.expect(202, "PUT", "/disks/safe",
                    {"driver": "test", "size_gb": 1, "options": {"note": "kept"}})
-    wait_for("the disk", lambda: gateway.get("/disks/safe")["state"] == "ready")
+    wait_for("the disk", lambda: str(gateway.get("/disks/safe")["state"]) == "ready")
     gateway.store("PUT", "/functions/vault", SETTINGS | {"volume_disk": "safe"})
     gateway.store("PUT", "/fn/vault/", "replicated")
     wait_until_ready(gateway, "/volumes/vault")
