@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -16,6 +17,7 @@
 
 #include "../lib/suite.h"
 #include "app/daemon/notify.h"
+#include "base/cleanup.h"
 
 #define BUSY_MS 50
 
@@ -30,22 +32,30 @@ static void on_alarm(int sig)
 	(void)recv(manager, text, sizeof(text), MSG_DONTWAIT);
 }
 
+/* Each message needs its own socket, whose buffer is smaller than systemd's queue. */
+static bool send_one(const struct sockaddr_un *sa)
+{
+	jsl_autoclose int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	if (sendto(fd, "x", 1, MSG_DONTWAIT, (const struct sockaddr *)sa, sizeof(*sa)) ==
+	    1)
+		return true;
+	ck_assert_int_eq(errno, EAGAIN);
+	return false;
+}
+
 /* Bind the socket of a manager, and fill its queue with "x". Returns their number. */
 static unsigned int fill(char path[64])
 {
 	struct sockaddr_un sa = {.sun_family = AF_UNIX};
-	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	unsigned int n = 0;
 
 	manager = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	snprintf(path, 64, "/tmp/jsl-test-notify-%d", (int)getpid());
 	strcpy(sa.sun_path, path);
 	ck_assert_int_eq(bind(manager, (struct sockaddr *)&sa, sizeof(sa)), 0);
-	ck_assert_int_eq(connect(fd, (struct sockaddr *)&sa, sizeof(sa)), 0);
-	while (send(fd, "x", 1, MSG_DONTWAIT) == 1)
+	while (send_one(&sa))
 		n++;
-	ck_assert_int_eq(errno, EAGAIN);
-	close(fd);
 	return n;
 }
 
