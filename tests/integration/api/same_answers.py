@@ -40,6 +40,8 @@ INTENDED = [
              r" extract class_archive\b"),
     Intended("the addresses in the list of functions", r"GET /functions$",
              r',"path":"/fn/\w+/","host":null'),
+    Intended("further causes of an invalid path", r"POST /jobs|PUT /functions",
+             r", backslashes or control characters"),
 ]
 
 
