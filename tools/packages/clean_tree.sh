@@ -8,7 +8,7 @@
 #  - With user namespaces the tests in debian/tests pass: examples link, a cluster runs.
 #  - Booted with systemd, the services run.
 #  - The packages of the previous version, in the directory OLD, upgrade to these (upgraded.sh).
-#  - So does a cluster of three machines under load (rolling.sh).
+#  - So does a cluster of three machines, under load and with writes to its volumes (rolling.sh).
 #  - An upgrade that fails on a full disk can be completed.
 #  - The commands of doc/operations/production.md work (production.sh).
 #  - So do the commands of doc/operations/cluster.md, on three machines (machines.sh).
