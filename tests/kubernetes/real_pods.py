@@ -3,12 +3,14 @@
 # test-tags: none
 """real_pods.py DIR: runs deploy/kubernetes on a real kubelet, and keeps its files in DIR.
 
-A function and stored jobs must survive each disruption.
+A function, stored jobs and the data of a volume must survive each disruption.
 doc/internals/releasing.md lists what the test needs.
 """
 
+import ipaddress
 import json
 import os
+import re
 import secrets
 import shutil
 import subprocess
@@ -21,12 +23,20 @@ from pathlib import Path
 from typing import Any, Callable, Iterator
 
 import machine
-from fixture import Client, Response, exit_on_signals, expect, same, wait_for
+from fixture import SOURCE, Client, Response, exit_on_signals, expect, same, wait_for
 from machine import HERE, TIMEOUT_S, kubectl, run, try_kubectl
 
-VOTERS, WORKERS = "statefulset/jsl-peer", "deployment/jsl-worker"
-WORKLOADS = VOTERS, WORKERS, "deployment/jsl-gateway"
+WORKERS = "deployment/jsl-worker"
 SOURCES = {
+    "Diary": """import java.nio.file.*;
+    public class Diary implements com.sun.net.httpserver.HttpHandler {
+        public void handle(com.sun.net.httpserver.HttpExchange x) throws java.io.IOException {
+            Path file = Files.write(Path.of("/data/text"), x.getRequestBody().readAllBytes(),
+                StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+            x.sendResponseHeaders(200, 0);
+            try (var out = x.getResponseBody()) { Files.copy(file, out); }
+        }
+    }""",
     "Hello": """public class Hello implements com.sun.net.httpserver.HttpHandler {
         public void handle(com.sun.net.httpserver.HttpExchange x) throws java.io.IOException {
             x.sendResponseHeaders(200, 5);
@@ -59,21 +69,29 @@ def containers(*apps: str) -> list[Any]:
     return [pod["status"]["containerStatuses"][0] for app in apps for pod in pods(app)]
 
 
+def workloads() -> list[str]:
+    return kubectl("get", "statefulset,deployment", "--output=name").split()
+
+
 def wait_for_pods() -> None:
     """Waits until all pods are up to date and ready, and the pods that they replace are gone."""
-    for workload in WORKLOADS:
+    for workload in workloads():
         kubectl("rollout", "status", workload, f"--timeout={TIMEOUT_S}s")
     eventually("all pods", lambda: kubectl("get", "pods", "--no-headers").splitlines(),
                lambda lines: all(line.split()[1:3] == ["1/1", "Running"] for line in lines))
 
 
-def install() -> Client:
-    for n in range(3):
+def add_persistent_volumes(name: str, count: int, size: str) -> None:
+    for n in range(count):
         Path("volume.json").write_text(json.dumps({
-            "apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": f"volume-{n}"},
-            "spec": {"capacity": {"storage": "16Gi"}, "accessModes": ["ReadWriteOnce"],
-                     "hostPath": {"path": f"/srv/volume-{n}", "type": "DirectoryOrCreate"}}}))
+            "apiVersion": "v1", "kind": "PersistentVolume", "metadata": {"name": f"{name}-{n}"},
+            "spec": {"capacity": {"storage": size}, "accessModes": ["ReadWriteOnce"],
+                     "hostPath": {"path": f"/srv/{name}-{n}", "type": "DirectoryOrCreate"}}}))
         kubectl("apply", "--filename=volume.json")
+
+
+def install() -> Client:
+    add_persistent_volumes("voter", 3, "16Gi")
     token = secrets.token_hex(32)
     kubectl("apply", f"--kustomize={HERE}")
     kubectl("create", "secret", "generic", "jsl", f"--from-literal=token={token}",
@@ -154,7 +172,7 @@ def work_survives_a_rollout(api: Client) -> None:
 
     before = uids()
     with under_load(api):
-        kubectl("rollout", "restart", *WORKLOADS)
+        kubectl("rollout", "restart", *workloads())
     same("the pods that were not replaced", set(), before & uids())
 
 
@@ -185,6 +203,65 @@ def a_memory_hog_spares_the_voters(api: Client) -> None:
     same("the response of the function", "hello", api.retry("GET", "/fn/hello/").text)
 
 
+def expect_diary(api: Client, text: str) -> None:
+    wait_for_health(api)
+    response = eventually("the diary", lambda: api.try_send("GET", "/fn/diary/"),
+                          lambda response: response.status == 200)
+    same("the diary", text, response.text)
+
+
+def wait_for_volume(api: Client) -> Any:
+    return eventually("the volume", lambda: api.retry("GET", "/volumes/diary").json,
+                      lambda v: v["state"] == "ready" and not v.get("pending_snapshots"))
+
+
+def a_volume_follows_its_claim(api: Client) -> None:
+    add_persistent_volumes("worker", 2, "50Gi")
+    Path("overlay").mkdir()
+    Path("overlay/kustomization.yaml").write_text(json.dumps({
+        "resources": [os.path.relpath(HERE, "overlay")],
+        "components": [os.path.relpath(SOURCE / "deploy/kubernetes/volumes", "overlay")]}))
+    kubectl("delete", WORKERS, "--cascade=foreground")
+    kubectl("apply", "--kustomize=overlay")
+    wait_for_health(api)
+    deploy(api, "Diary", JSL_Handler="Diary", JSL_Memory_Mb="64", JSL_Volume="/data")
+    api.ok("POST", "/fn/diary/", "one")
+    first = wait_for_volume(api)["worker"]
+    kubectl("delete", "pod", "jsl-worker-0")
+    expect_diary(api, "one")
+    expect(wait_for_volume(api)["worker"] != first, "the new pod has the ID of the old one")
+
+
+def a_volume_is_restored_and_moved(api: Client) -> None:
+    snapshot = api.ok("POST", "/volumes/diary/snapshots", {}).json["snapshot"]["id"]
+    api.ok("POST", "/fn/diary/", " mistake")
+    first = wait_for_volume(api)["worker"]
+    api.ok("POST", "/volumes/diary/restore", {"snapshot": snapshot})
+    expect_diary(api, "one")
+    kubectl("scale", "statefulset/jsl-worker", "--replicas=2")
+    wait_for_health(api)
+    second, = {int(ipaddress.ip_address(pod["status"]["podIP"]))
+               for pod in pods("jsl-worker")} - {first}
+    wait_for_volume(api)
+    api.ok("POST", "/volumes/diary/move", {"worker": second})
+    same("the worker of the volume", second, wait_for_volume(api)["worker"])
+    api.ok("POST", "/fn/diary/", " two")
+    kubectl("rollout", "restart", "statefulset/jsl-worker")
+    expect_diary(api, "one two")
+
+
+def a_backup_is_restored_by_the_manual(api: Client) -> None:
+    page = (SOURCE / "doc/operations/backups.md").read_text()
+    section = page.partition("### Restore on Kubernetes\n")[2].partition("\n#")[0]
+    commands = "".join(re.findall(r"```sh\n(.*?) *```", section, re.S))
+    Path("jsl.backup").write_bytes(api.ok("GET", "/backup").data)
+    api.ok("DELETE", "/functions/echo")
+    run("env", "KUBECONFIG=kubeconfig", "KUBECACHEDIR=cache", "timeout", str(TIMEOUT_S),
+        "bash", "-ec", commands)
+    expect_diary(api, "one two")
+    result(api, submit(api, "echo"))
+
+
 def run_tests(api: Client) -> None:
     wait_for_health(api)
     deploy(api, "Echo")
@@ -193,7 +270,9 @@ def run_tests(api: Client) -> None:
     first = submit(api, "echo")
     ended = result(api, first)["ended"]
     for test in (workers_have_user_namespaces, work_survives_a_deleted_leader,
-                 work_survives_a_rollout, work_survives_scaling, a_memory_hog_spares_the_voters):
+                 work_survives_a_rollout, work_survives_scaling, a_memory_hog_spares_the_voters,
+                 a_volume_follows_its_claim, a_volume_is_restored_and_moved,
+                 a_backup_is_restored_by_the_manual):
         start = time.monotonic()
         test(api)
         same("the end of the first job", ended, result(api, first)["ended"])
