@@ -217,7 +217,7 @@ static const struct command {
 	 "the output as it comes, and exit as the program does. The ARGs replace those of\n"
 	 "the function, and --env and --jvm-option add to its own. With a volume, the\n"
 	 "running instance stops meanwhile.",
-	 .topic = INSPECT, .summary = "Run a one-off command with a function's code and data",
+	 .topic = INSPECT, .summary = "Run an administrative command with a function's data",
 	 .example = "exec shop --main shop.Reindex -- --all\n"
 		    "exec shop --stdin --main shop.Import <orders.csv"},
 	{"functions", client_functions, 0, 1, 0, READS | CLIENT_SAVE,

@@ -81,7 +81,7 @@ static const struct row {
 	{CLIENT_CALL, "include", FLAG, .letter = 'i',
 	 .help = "also print the status and headers of the response"},
 	{CLIENT_SCHEDULE, "path", TEXT, "PATH", .help = "send a POST to this path of the function"},
-	{CLIENT_SCHEDULE, "exec", FLAG, .help = "run a one-off command with the ARGs"},
+	{CLIENT_SCHEDULE, "exec", FLAG, .help = "run an administrative command with the ARGs"},
 	{CLIENT_EXEC | CLIENT_SCHEDULE, "timeout", SECONDS, "TIME", .field = "timeout_ms", .usual = "1h",
 	 .help = "stop the command after this time, such as 90s or 4h"},
 	{CLIENT_EXEC_NOW, "stdin", FLAG, .help = "pass standard input to the command"},
