@@ -146,22 +146,34 @@ write_config() {
 		echo "peer $n { address = \"$prefix-$((n - 1)).$domain:$port\" }"
 	done
 	include "$rest"
-	# The pod of a worker loses its disk, unless the operator has mounted or configured one.
-	if [ "$role" = worker ] && ! mountpoint -q "$data/volumes" &&
-		! include "$rest" | grep -qE '^([^#]*[[:space:]}])?volumes\b'; then
-		echo "volumes { enabled = no }"
+}
+
+# add_setting SECTION KEY VALUE: the configuration may have each section only once.
+add_setting() {
+	sed -i -zE 's/\n([^#\n]*[[:space:]}])?'"$1"'(\s|#[^\n]*\n)*\{/& '"$2 = $3"' /' node.conf
+	[ -n "$(setting "$2")" ] || echo "$1 { $2 = $3 }" >>node.conf
+}
+
+# The pod of a worker loses its disk, unless the operator has mounted or configured one. A
+# section volumes may only name a repository, so it does not count if the disk is an emptyDir.
+guard_volumes() {
+	[ "$role" = worker ] && [ -z "$(setting enabled)$(setting dir)" ] || return 0
+	! mountpoint -q "$data/volumes" || return 0
+	if grep -qE '^([^#]*[[:space:]}])?volumes\b' node.conf; then
+		findmnt -no FSROOT -T "$data" | grep -qF kubernetes.io~empty-dir || return 0
+		say "this worker takes no volumes, because $data is deleted with its pod;" \
+			"add base/volumes to the components of your overlay"
 	fi
+	add_setting volumes enabled no
 }
 
 # By default a peer has a slot for each core of the host, however small its container is.
-# The configuration may have only one section runner.
 fit_slots() {
 	[ -n "${JSL_CPUS:-}" ] && [ -n "${JSL_MEMORY_MB:-}" ] && [ -z "$(setting slots)" ] || return 0
 	slots=$((JSL_MEMORY_MB / MB_PER_SLOT))
 	[ "$slots" -le "$JSL_CPUS" ] || slots=$JSL_CPUS
 	[ "$slots" -ge 1 ] || slots=1
-	sed -i -zE 's/\n([^#\n]*[[:space:]}])?runner(\s|#[^\n]*\n)*\{/& slots = '"$slots"' /' node.conf
-	[ -n "$(setting slots)" ] || echo "runner { slots = $slots }" >>node.conf
+	add_setting runner slots "$slots"
 }
 
 # sum FILE...: checksums of the files that exist.
@@ -228,6 +240,7 @@ start_node() {
 	take_token
 	write_config >node.conf
 	fit_slots
+	guard_volumes
 	tls_cert=$(setting tls-cert) tls_key=$(setting tls-key)
 	keys=$(sum_of_keys)
 	"jsl-$kind" --config "$run/node.conf" --id "$id" --data-dir "$data" "$@" &

@@ -12,6 +12,7 @@
 #  - An edit of their files replaces the secret and the token. An invalid token changes nothing.
 #  - A gateway takes further settings, and reloads its certificate.
 #  - Pure voters start no JVM. Workers fit their pods, and scale up and down without a failed call.
+#  - A worker takes no volumes on a disk that is deleted with its pod.
 #  - A node that dies ends its pod. A second signal does not reach a node.
 . "$(dirname "$0")/needs.sh"
 OWN_HOSTS='127.0.0.1 localhost # of pods.sh'
@@ -118,6 +119,23 @@ same "signals that reached the node" 1 "$(wc -l <"$slow/terms")"
 
 JSL_ADDRESS=$net.8 JSL_ID=4 JSL_RUN=$dir/run-4 "$script" peer 2>&1 | grep -q 'set replicas to 3' ||
 	fail "a fourth pod of three voters is not refused"
+
+# ---- volumes_of DISK CONFIG: prints what a worker with its data in $dir/DISK makes of the section.
+volumes_of() {
+	mkdir -p "$dir/$1" "$dir/mounted"
+	echo "$2" >"$dir/volumes.conf"
+	JSL_ADDRESS=$net.8 JSL_DATA=$dir/mounted JSL_RUN=$dir/run-4 JSL_CONFIG=$dir/volumes.conf \
+		bwrap --dev-bind / / --bind "$dir/$1" "$dir/mounted" "$script" worker --version >&2
+	grep '^volumes' "$dir/run-4/node.conf" | tr -s ' '
+}
+empty_dir=kubernetes.io~empty-dir/data
+same "no section" 'volumes { enabled = no }' "$(volumes_of claim '')"
+same "a section" 'volumes { snapshots = no }' "$(volumes_of claim 'volumes { snapshots = no }')"
+same "a section on an emptyDir" 'volumes { enabled = no snapshots = no }' \
+	"$(volumes_of $empty_dir 'volumes { snapshots = no }')"
+for section in 'volumes { enabled = yes }' 'volumes { dir = "/mnt" }'; do
+	same "$section on an emptyDir" "$section" "$(volumes_of $empty_dir "$section")"
+done
 
 # ---- The first start. Kubernetes publishes the names whether the pods are ready or not.
 for i in 1 2 3; do pod peer $i $i; done

@@ -158,6 +158,12 @@ def workers_have_user_namespaces(_api: Client) -> None:
     expect(uid_map.split()[1] != "0", f"the worker is root on its host: {uid_map}")
 
 
+def workers_recognise_their_empty_dir(_api: Client) -> None:
+    """jsl-node.sh keeps volumes off this disk by the name of its mount."""
+    root = kubectl("exec", WORKERS, "--", "findmnt", "-no", "FSROOT", "-T", "/var/lib/jsl")
+    expect("kubernetes.io~empty-dir" in root, f"the data directory is a mount of {root}")
+
+
 def work_survives_a_deleted_leader(api: Client) -> None:
     before = api.ok("GET", "/cluster-info", Accept="application/json").json
     with under_load(api):
@@ -269,10 +275,10 @@ def run_tests(api: Client) -> None:
     deploy(api, "Hello", JSL_Handler="Hello", JSL_Memory_Mb="64", JSL_Min_Instances="1")
     first = submit(api, "echo")
     ended = result(api, first)["ended"]
-    for test in (workers_have_user_namespaces, work_survives_a_deleted_leader,
-                 work_survives_a_rollout, work_survives_scaling, a_memory_hog_spares_the_voters,
-                 a_volume_follows_its_claim, a_volume_is_restored_and_moved,
-                 a_backup_is_restored_by_the_manual):
+    for test in (workers_have_user_namespaces, workers_recognise_their_empty_dir,
+                 work_survives_a_deleted_leader, work_survives_a_rollout, work_survives_scaling,
+                 a_memory_hog_spares_the_voters, a_volume_follows_its_claim,
+                 a_volume_is_restored_and_moved, a_backup_is_restored_by_the_manual):
         start = time.monotonic()
         test(api)
         same("the end of the first job", ended, result(api, first)["ended"])
