@@ -13,6 +13,7 @@ const pathOf = name => fileURLToPath(new URL(`course/${name}`, import.meta.url))
 const course = JSON.parse(readFileSync(pathOf("course.json"), "utf8"));
 const STATEMENT = "Read some integers, and print one number.";
 const POLL_MS = 50;
+const SLOW_LIST_MS = 1000;
 
 const cells = csv => csv.trim().split(/\r?\n/).map(line => line.split(","));
 const totals = () => api("GET", "functions/sum/results?limit=1");
@@ -85,7 +86,9 @@ async function submitAll(secret, submissions) {
 	await page.context().close();
 }
 
+/** The list arrives late, so the button must not offer the tasks of the last visit. */
 async function sheet(page) {
+	await page.route("**/functions", route => setTimeout(SLOW_LIST_MS).then(() => route.continue()), { times: 1 });
 	await page.goto(`${LOCKED_URL}/#tasks`);
 	await press(page, "Grade sheet…");
 	await chooseClassList(page);

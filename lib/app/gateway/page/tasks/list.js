@@ -84,6 +84,7 @@ const refresh = poll($("tasks-list"), load, show, showError);
 export function openList() {
 	results.clear();
 	fillRows($("tasks-rows"), [], "Loading…");
+	offerSheet([]);
 	refresh();
 }
 
