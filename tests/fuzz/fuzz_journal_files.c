@@ -169,7 +169,7 @@ static void check_entry(const struct jsl_journal_entry *a,
 {
 	size_t len = jsl_blob_len(a->data);
 
-	MUST(a->kind >= JSL_JOURNAL_OPEN && a->kind <= JSL_JOURNAL_VOTERS);
+	MUST(a->kind >= JSL_JOURNAL_OPEN && a->kind <= JSL_JOURNAL_WRITE);
 	MUST(a->kind != JSL_JOURNAL_VOTERS || len == JSL_VOTER_LIST_BYTES);
 	MUST(a->epoch == b->epoch && a->kind == b->kind && a->origin == b->origin);
 	MUST(a->boot == b->boot && a->number == b->number &&
