@@ -86,28 +86,38 @@ static const Store__Machines *machines(void)
 	return state()->machines;
 }
 
-static void listen_for_invitations(void)
+static void report_revision(uint32_t revision)
 {
 	Store__MachineReport r = STORE__MACHINE_REPORT__INIT;
 
 	r.version = r.address = (char *)"any";
 	r.is_worker = true;
-	JSL_STORE_SET(&r, revision, UINT32_MAX);
+	JSL_STORE_SET(&r, revision, revision);
 	jsl_store_set_machine(NODE(HOME)->store, &r);
 	sim_arm(NODE(HOME));
 	PASS(100);
 }
 
-static void invite(uint32_t id)
+static void listen_for_invitations(void)
 {
-	struct sim_draft *d = sim_draft(KIND(INVITE), NULL);
+	report_revision(UINT32_MAX);
+}
+
+static struct sim_draft *on_invitation(Store__RpcRequest__Kind kind, uint32_t id)
+{
+	struct sim_draft *d = sim_draft(kind, NULL);
 	static Store__Invitation i = STORE__INVITATION__INIT;
 
 	i.id = id;
 	i.key = sim_text("sixteen letters.");
 	d->rpc.invitation = &i;
 	JSL_STORE_SET(&d->rpc, worker, HOME);
-	EXPECT(d, OK);
+	return d;
+}
+
+static void invite(uint32_t id)
+{
+	EXPECT(on_invitation(KIND(INVITE), id), OK);
 }
 
 /* Returns the id that the machine @name then has, or 0. */
@@ -152,6 +162,35 @@ START_TEST(an_invitation_belongs_to_the_first_claimant)
 	invite(3);
 	ck_assert_uint_eq(claim_as("ann", 2), id);
 	ck_assert_uint_eq(claim_as("bob", 3), id + 1);
+	finish();
+}
+END_TEST
+
+START_TEST(an_invitation_is_not_replaced)
+{
+	struct sim_draft *d;
+
+	begin_with_invitation();
+	invite(1);
+	d = on_invitation(KIND(INVITE), 1);
+	d->rpc.invitation->key = sim_text("a different key.");
+	expect_refusal(d, CODE(MACHINE_CONFLICT), "already exists");
+	finish();
+}
+END_TEST
+
+START_TEST(an_invitation_can_be_revoked_before_its_host_listens)
+{
+	int code;
+
+	begin_with_disks();
+	report_revision(0);
+	launch(on_invitation(KIND(INVITE), 1), &code);
+	ck_assert_int_eq(code, PENDING);
+	EXPECT(on_invitation(KIND(REVOKE_INVITATION), 1), OK);
+	PASS(500);
+	ck_assert_int_eq(code, CODE(MACHINE_CONFLICT));
+	ck_assert_uint_eq(machines()->n_invitations, 0);
 	finish();
 }
 END_TEST
@@ -291,7 +330,9 @@ START_TEST(only_a_machine_that_is_down_is_lost_and_its_volume_stays)
 END_TEST
 
 SUITE_MAIN("machines", the_voters_change_one_safe_step_at_a_time,
-	   an_invitation_belongs_to_the_first_claimant, an_invitation_lasts_an_hour,
+	   an_invitation_belongs_to_the_first_claimant, an_invitation_is_not_replaced,
+	   an_invitation_can_be_revoked_before_its_host_listens,
+	   an_invitation_lasts_an_hour,
 	   an_overtaken_change_is_dropped_and_a_restore_drops_the_records,
 	   a_drain_needs_memory_and_disk_space_elsewhere,
 	   a_voter_stays_while_the_majority_needs_it,

@@ -190,7 +190,16 @@ void jsl_store__serve_invite(struct jsl_store *s, struct jsl_store_waiter *w)
 		return;
 	stored = jsl_invitation_find(&d.all, i.id);
 	if (stored != NULL && jsl_store_same(stored->key, i.key)) {
+		w->has_invited = true;
 		await_host(s, w, stored);
+		return;
+	}
+	/* Otherwise two RPCs could undo each other's changes without end. */
+	if (stored != NULL || w->has_invited) {
+		jsl_store__refuse(s, w, CONFLICT,
+				  "the invitation %08" PRIx32 " %s; try again", i.id,
+				  w->has_invited ? "has just been revoked"
+						 : "already exists");
 		return;
 	}
 	i.host = w->rpc->worker;

@@ -37,6 +37,7 @@ struct jsl_store_waiter {
 	struct jsl_store_task *call;	    /* CALL: its task (owned) */
 	struct jsl_store_backup *backup;    /* BACKUP: its state (owned) */
 	struct jsl_store_rollout *rollout;  /* a pending change of a function */
+	bool has_invited;		    /* INVITE: its invitation was stored */
 	bool keeps_files;		    /* KEEP_FILES: it counts in n_keeping */
 	uint64_t read_number;		    /* WATCH: identifies its Reads (S11) */
 	struct jsl_store_cancels *cancels;  /* CANCEL_MANY: its jobs (owned) */
