@@ -179,48 +179,55 @@ static void await_host(struct jsl_store *s, struct jsl_store_waiter *w,
 		reply_machines(s, w, &reply, i->host);
 }
 
-void jsl_store__serve_invite(struct jsl_store *s, struct jsl_store_waiter *w)
+static void add_invitation(struct jsl_store *s, struct jsl_store_waiter *w,
+			   struct jsl_machines_draft *d)
 {
 	const struct jsl_store_node *host =
 		jsl_order_get(&s->session.nodes.by_id, w->rpc->worker);
-	Store__Invitation i = *w->rpc->invitation, *stored;
-	struct jsl_machines_draft d;
+	Store__Invitation i = *w->rpc->invitation;
 
-	if (!may_change(s, w, &d))
-		return;
-	stored = jsl_invitation_find(&d.all, i.id);
-	if (stored != NULL && jsl_store_same(stored->key, i.key)) {
-		w->has_invited = true;
-		await_host(s, w, stored);
-		return;
-	}
-	/* Otherwise two RPCs could undo each other's changes without end. */
-	if (stored != NULL || w->has_invited) {
-		jsl_store__refuse(s, w, CONFLICT,
-				  "the invitation %08" PRIx32 " %s; try again", i.id,
-				  w->has_invited ? "has just been revoked"
-						 : "already exists");
-		return;
-	}
 	i.host = w->rpc->worker;
 	if (host == NULL || host->machine == NULL ||
-	    jsl_machine_is_removed(jsl_machine_find(&d.all, i.host)))
+	    jsl_machine_is_removed(jsl_machine_find(&d->all, i.host)))
 		i.host = s->opts.id;
 	i.expires = s->time.wall_ms + JSL_INVITATION_MS;
 	i.has_machine = false;
-	JSL_STORE_SET(&d.all, has_invited, true);
-	if (d.all.n_of == JSL_MACHINES_MAX)
+	JSL_STORE_SET(&d->all, has_invited, true);
+	if (d->all.n_of == JSL_MACHINES_MAX)
 		jsl_store__refuse(s, w, CONFLICT,
 				  "the cluster has already had %d machines; add further "
 				  "workers with jsl-peer --join",
 				  JSL_MACHINES_MAX);
-	else if (!jsl_machines_put_invitation(&d, &i))
+	else if (!jsl_machines_put_invitation(d, &i))
 		jsl_store__refuse(s, w, CONFLICT,
 				  "there are already %d invitations; revoke one with "
 				  "jsl-client invite revoke ID",
 				  JSL_INVITATIONS_MAX);
 	else
-		commit(s, w, &d);
+		commit(s, w, d);
+}
+
+void jsl_store__serve_invite(struct jsl_store *s, struct jsl_store_waiter *w)
+{
+	const Store__Invitation *i = w->rpc->invitation;
+	struct jsl_machines_draft d;
+	Store__Invitation *stored;
+
+	if (!may_change(s, w, &d))
+		return;
+	stored = jsl_invitation_find(&d.all, i->id);
+	if (stored != NULL && jsl_store_same(stored->key, i->key)) {
+		w->has_invited = true;
+		await_host(s, w, stored);
+	} else if (stored != NULL || w->has_invited) {
+		/* Otherwise two RPCs could undo each other's changes without end. */
+		jsl_store__refuse(s, w, CONFLICT,
+				  "the invitation %08" PRIx32 " %s; try again", i->id,
+				  w->has_invited ? "has just been revoked"
+						 : "already exists");
+	} else {
+		add_invitation(s, w, &d);
+	}
 }
 
 void jsl_store__serve_revoke_invitation(struct jsl_store *s, struct jsl_store_waiter *w)
