@@ -703,6 +703,28 @@ START_TEST(a_source_serves_until_the_target_has_caught_up)
 }
 END_TEST
 
+START_TEST(a_move_back_waits_until_the_former_directory_is_gone)
+{
+	int code;
+
+	begin_with_volume();
+	DISK(2)->is_caught_up = true;
+	EXPECT(move_to(2), OK);
+	PASS(500);
+	DISK(HOME)->is_stuck = DISK(2)->has_arrived = true;
+	PASS(500);
+	ck_assert(record("f")->worker == 2 && DISK(HOME)->n_dirs == 1);
+	CONFLICT(move_to(HOME), "is still deleting");
+	launch(move_to(HOME), &code);
+	ck_assert_int_eq(code, PENDING);
+	DISK(HOME)->is_stuck = false;
+	PASS(500);
+	ck_assert_int_eq(code, CODE(OK));
+	ck_assert_uint_eq(record("f")->move->worker, HOME);
+	finish();
+}
+END_TEST
+
 START_TEST(a_stream_that_fails_in_either_phase_leaves_the_source)
 {
 	begin_with_volume();
@@ -953,6 +975,7 @@ SUITE_MAIN("volumes", a_deployment_creates_the_volume_and_runs_only_there,
 	   an_accepted_loss_leaves_a_pending_volume_for_adoption,
 	   a_move_needs_a_usable_target_that_keeps_the_snapshots,
 	   a_source_serves_until_the_target_has_caught_up,
+	   a_move_back_waits_until_the_former_directory_is_gone,
 	   a_stream_that_fails_in_either_phase_leaves_the_source,
 	   a_move_waits_for_the_seal_and_then_for_the_data,
 	   a_failed_move_leaves_the_source_and_refuses_its_late_commands,

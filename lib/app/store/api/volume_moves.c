@@ -15,6 +15,8 @@
 #include "app/store/state/volumes.h"
 #include "base/rule.h"
 
+#define DELETION_MS 10000 /* for the target to delete what an earlier move has left */
+
 #define CONFLICT    STORE__CODE__VOLUME_CONFLICT
 #define UNAVAILABLE STORE__CODE__VOLUME_UNAVAILABLE
 
@@ -147,6 +149,23 @@ find_destination(struct jsl_store *s, struct jsl_store_waiter *w, const Store__V
 	return to;
 }
 
+/* A move ends, or fails, before its obsolete directory is gone. */
+static bool awaits_deletion(struct jsl_store *s, struct jsl_store_waiter *w,
+			    const Store__Volume *v, const Store__DiskReport *to)
+{
+	Store__RpcReply pending = STORE__RPC_REPLY__INIT;
+
+	if (!jsl_store__is_deleting_copy(v, to))
+		return false;
+	if (w->gives_up_at == 0)
+		w->gives_up_at = jsl_store__now(s) + jsl_store__timeout(s, DELETION_MS);
+	if (jsl_store__now(s) >= w->gives_up_at)
+		return false;
+	JSL_STORE_SET(&pending, pending, true);
+	jsl_store__reply_part(s, w, &pending);
+	return true;
+}
+
 void jsl_store__serve_move_volume(struct jsl_store *s, struct jsl_store_waiter *w)
 {
 	const Store__Volume *v = find_movable(s, w);
@@ -166,6 +185,8 @@ void jsl_store__serve_move_volume(struct jsl_store *s, struct jsl_store_waiter *
 		jsl_store__refuse(s, w, CONFLICT,
 				  "the volume %s is already on worker %" PRIu64, v->name,
 				  v->worker);
+	else if (awaits_deletion(s, w, v, to))
+		jsl_store__await_news(s, w, &s->session.volumes.waiters);
 	else if ((code = jsl_store__check_move(s, v, to, 0, why)) != STORE__CODE__OK)
 		jsl_store__refuse(s, w, code, "%s", why);
 	else

@@ -8,6 +8,7 @@
 #include "app/store/leader/disks.h"
 #include "app/store/leader/moves.h"
 #include "app/store/leader/store_int.h"
+#include "app/store/model/copies.h"
 #include "app/store/model/machines.h"
 #include "app/store/state/endpoint.h"
 #include "app/store/state/volumes.h"
@@ -49,6 +50,14 @@ static bool runs_0_6(const struct jsl_store *s, const Store__DiskReport *disk)
 	return n->format >= JSL_STORE_FORMAT_0_6;
 }
 
+bool jsl_store__is_deleting_copy(const Store__Volume *v, const Store__DiskReport *disk)
+{
+	const Store__VolumeUsage *u = jsl_store__directory(disk, v->id);
+
+	return u != NULL &&
+	       jsl_copy_role_of(v, disk->disk, u->generation) == JSL_COPY_OBSOLETE;
+}
+
 const char *jsl_store__target_obstacle(struct jsl_store *s, const Store__Volume *v,
 				       const Store__DiskReport *to, bool is_empty)
 {
@@ -61,6 +70,9 @@ const char *jsl_store__target_obstacle(struct jsl_store *s, const Store__Volume 
 	if (!is_empty && !to->has_repository)
 		return "takes no snapshots; install restic there, and check the section "
 		       "volumes of its jsl.conf";
+	if (jsl_store__is_deleting_copy(v, to))
+		return "is still deleting its data from an earlier move of the volume; "
+		       "try again later";
 	if (jsl_store__directory(to, v->id) != NULL)
 		return "still has an old copy of the volume; if jsl-client volumes lists "
 		       "that as unclaimed, an administrator must export and delete it "

@@ -9,6 +9,9 @@
 
 #include "app/store/leader/nodes.h"
 
+/** True if @disk still has a directory of @v that a move has made obsolete. */
+bool jsl_store__is_deleting_copy(const Store__Volume *v, const Store__DiskReport *disk);
+
 /**
  * Why the disk @to, which may be NULL, cannot get @v, as the end of a sentence about
  * its worker; NULL if it can. With @is_empty, it needs none of the data.

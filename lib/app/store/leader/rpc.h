@@ -38,6 +38,7 @@ struct jsl_store_waiter {
 	struct jsl_store_backup *backup;    /* BACKUP: its state (owned) */
 	struct jsl_store_rollout *rollout;  /* a pending change of a function */
 	bool has_invited;		    /* INVITE: its invitation was stored */
+	uint64_t gives_up_at;		    /* MOVE_VOLUME: waits for its target; or 0 */
 	bool keeps_files;		    /* KEEP_FILES: it counts in n_keeping */
 	uint64_t read_number;		    /* WATCH: identifies its Reads (S11) */
 	struct jsl_store_cancels *cancels;  /* CANCEL_MANY: its jobs (owned) */
