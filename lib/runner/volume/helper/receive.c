@@ -288,8 +288,9 @@ void receive_tree(int top)
 		limit_size(&c);
 		crc = r.crc;
 	}
-	verify_replica(&c, crc);
 	sync_file_system(top);
 	if (fgetc(r.in) != EOF)
 		refuse("more follows its end");
+	/* An earlier refusal would cancel a sender that has sent everything. */
+	verify_replica(&c, crc);
 }
