@@ -307,6 +307,7 @@ def spring(args: argparse.Namespace) -> None:
     cluster.close()
     lab.row("resident MB: without jsl, jsl", f"{alone_mb:.0f}", f"{inside_mb:.0f}")
     verdict("rate / java -jar", ratio_to(ALONE, rates), None, 0.9)
+    verdict("rate / Spring Boot behind nginx", ratio_to(PROXIED, rates), 0.88, 1.1)
     verdict("memory / java -jar", inside_mb / alone_mb, 1.1, None, most=True)
 
 
