@@ -89,6 +89,9 @@ class Hosts(unittest.TestCase):
                     (STRANGER, "console.test:8443", "/cart", (404, None))):
                 self.assertEqual(send_from(address, client, "GET", path, Host=host).verdict,
                                  verdict, f"{host}{path}")
+            unknown = send_from(PROXY, client, "GET", "/known-host?domain=shop.test")
+            self.assertEqual((unknown.json["code"], unknown.headers["Retry-After"]),
+                             ("no_leader", "1"))
         api.expect(403, "GET", "/cart", Host="other.test")
 
     def test_a_domain_gives_no_access(self) -> None:

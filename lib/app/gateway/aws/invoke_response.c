@@ -157,7 +157,6 @@ static void respond_blob(struct jsl_exchange *x, struct jsl_blob *payload)
 static void throttle(struct jsl_exchange *x, const char *detail)
 {
 	jsl_call_of(x)->failed = true;
-	jsl_http_set(x->req, "Retry-After", "1");
 	jsl_exchange_problem(x, 429, "full", detail);
 }
 

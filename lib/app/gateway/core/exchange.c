@@ -118,7 +118,6 @@ void jsl_exchange_respond(struct jsl_exchange *x, int status, json_t *body)
 	jsl_exchange_respond_as(x, status, JSL_HTTP_JSON, body);
 }
 
-/* The caller of a function must be able to tell jsl's errors from the function's. */
 /* After the head, only a broken connection can tell the client of a refusal. */
 static void abort_stream(struct jsl_exchange *x, const Store__RpcReply *refusal)
 {
@@ -138,6 +137,7 @@ void jsl_exchange_respond_stream(struct jsl_exchange *x, const char *type,
 		jsl_exchange_free(x);
 }
 
+/* The caller of a function must be able to tell jsl's errors from the function's. */
 void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *code,
 			       const char *detail, json_t *more)
 {
@@ -151,13 +151,30 @@ void jsl_exchange_problem_with(struct jsl_exchange *x, int status, const char *c
 	jsl_exchange_respond_as(x, status, JSL_HTTP_PROBLEM, problem);
 }
 
-void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
-			  const char *detail)
+static void invite_retry(struct jsl_exchange *x, int status, uint32_t retry_s)
+{
+	char text[JSL_DECIMAL_MAX];
+
+	if (status != 429 && status != 503)
+		return;
+	(void)jsl_decimal(retry_s, text);
+	jsl_http_set(x->req, "Retry-After", text);
+}
+
+static void send_error(struct jsl_exchange *x, int status, const char *code,
+		       const char *detail)
 {
 	if (x->route->dialect != NULL)
 		x->route->dialect->send_error(x, status, code, detail);
 	else
 		jsl_exchange_problem_with(x, status, code, detail, NULL);
+}
+
+void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
+			  const char *detail)
+{
+	invite_retry(x, status, 1);
+	send_error(x, status, code, detail);
 }
 
 static const struct refusal {
@@ -202,15 +219,12 @@ void jsl_exchange_refuse(struct jsl_exchange *x, const Store__RpcReply *reply)
 		refusal = refusals[reply->code];
 	if (refusal.status == 401)
 		jsl_http_set(x->req, "WWW-Authenticate", "Bearer");
-	if (refusal.status == 429 || refusal.status == 503) {
-		snprintf(text, sizeof(text), "%u", retry_s);
-		jsl_http_set(x->req, "Retry-After", text);
-	}
+	invite_retry(x, refusal.status, retry_s);
 	if (reply->quota != NULL) {
 		snprintf(text, sizeof(text), "\"%.32s\";r=0;t=%u", reply->quota, retry_s);
 		jsl_http_set(x->req, "RateLimit", text);
 	}
-	jsl_exchange_problem(x, refusal.status, refusal.code, reply->detail);
+	send_error(x, refusal.status, refusal.code, reply->detail);
 }
 
 /* The gateway's own refusals take the same way as those of the store. */

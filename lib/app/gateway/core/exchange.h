@@ -132,6 +132,7 @@ void jsl_exchange_free(struct jsl_exchange *x);
 void jsl_exchange_respond(struct jsl_exchange *x, int status, json_t *body);
 void jsl_exchange_respond_as(struct jsl_exchange *x, int status, const char *type,
 			     json_t *body);
+/** An error in the format of the route. With 429 and 503, it sets Retry-After. */
 void jsl_exchange_problem(struct jsl_exchange *x, int status, const char *code,
 			  const char *detail);
 /** A problem document on any route, with the further fields @more, which may be NULL. */

@@ -64,7 +64,6 @@ static bool admit(struct jsl_gateway *g, const char *client)
 
 static void refuse_rate(struct jsl_exchange *x)
 {
-	jsl_http_set(x->req, "Retry-After", "1");
 	jsl_exchange_problem(x, 429, "too_many_challenges",
 			     "too many ACME challenges have arrived; try again later");
 }

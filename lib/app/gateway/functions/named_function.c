@@ -64,7 +64,6 @@ static void refuse_unknown(struct jsl_exchange *x, const char *what)
 		jsl_exchange_problem(x, 404, "not_found",
 				     "there is no such function or version");
 	} else {
-		jsl_http_set(x->req, "Retry-After", "1");
 		jsl_exchange_problem(x, 503, "no_leader",
 				     "the function cannot be looked up without a leader");
 	}

@@ -128,8 +128,6 @@ static void fail(struct jsl_exchange *x, Functions__VolumeReply__Code code,
 	const struct error *e =
 		&errors[(size_t)code < JSL_COUNT(errors) ? code : REPLY(UNAVAILABLE)];
 
-	if (e->status == 503)
-		jsl_http_set(x->req, "Retry-After", "1");
 	jsl_exchange_problem(x, e->status, e->code, detail);
 }
 
