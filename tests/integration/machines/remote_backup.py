@@ -20,10 +20,11 @@ from remote_location import RemoteLocation
 
 cluster = GrownCluster()
 remote = RemoteLocation(cluster.dir)
-# Fewer backups then reach the limit.
+# Fewer backups then reach the limits. Below a limit, newer versions of restic keep the oldest, too.
 scripts = Path(shutil.copytree(SOURCE / "deploy/setup", cluster.dir / "setup"))
 program = scripts / "remote_backup.sh"
-program.write_text(program.read_text().replace("--keep-last 48", "--keep-last 2"))
+program.write_text(program.read_text().replace("--keep-last 48 --keep-daily 30",
+                                               "--keep-last 2 --keep-daily 2"))
 first = cluster.found(remote.settings())
 remote.enable(first)
 second = cluster.add_machine()

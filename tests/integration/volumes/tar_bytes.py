@@ -4,6 +4,9 @@
 import io
 import tarfile
 from pathlib import Path
+from typing import Literal
+
+Mode = Literal["r:*", "r:", "r:gz"]
 
 
 def pack(**files: bytes) -> bytes:
@@ -16,7 +19,7 @@ def pack(**files: bytes) -> bytes:
     return archive.getvalue()
 
 
-def unpack(archive: bytes, mode: str = "r:*") -> dict[str, bytes]:
+def unpack(archive: bytes, mode: Mode = "r:*") -> dict[str, bytes]:
     with tarfile.open(fileobj=io.BytesIO(archive), mode=mode) as tar:
         return {Path(entry.name).name: file.read() for entry in tar
                 if (file := tar.extractfile(entry))}

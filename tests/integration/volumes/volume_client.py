@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 
 from fixture import BIN, Cluster, wait_for
-from tar_bytes import pack, unpack
+from tar_bytes import Mode, pack, unpack
 
 HANDLER = """import com.sun.net.httpserver.*;
 import java.nio.file.*;
@@ -46,7 +46,7 @@ def append(text: str = "") -> str:
     return api.ok("POST", "/fn/notes", text).text
 
 
-def note_in(archive: bytes, mode: str = "r:") -> bytes:
+def note_in(archive: bytes, mode: Mode = "r:") -> bytes:
     return unpack(archive, mode)["note"]
 
 
