@@ -51,8 +51,9 @@ class Ceph:
     def start_daemon(self, kind: str, id: str, *mkfs_options: str | Path) -> None:
         (self.dir / kind).mkdir()
         self.run(f"ceph-{kind}", "-i", id, "--mkfs", *mkfs_options)
+        # Debian's Ceph 18 looks for its object classes at a path that is relative to /.
         self.daemons.append(Process([f"ceph-{kind}", "--conf", self.conf, "-i", id, "-d"],
-                                    self.dir / f"{kind}.log"))
+                                    self.dir / f"{kind}.log", cwd="/"))
 
     def add_user(self, name: str, mon: str, osd: str) -> None:
         self.admin(f"auth get-or-create {name}", "mon", mon, "osd", osd,
