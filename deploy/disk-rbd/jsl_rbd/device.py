@@ -5,6 +5,7 @@ import contextlib
 import errno
 import os
 import shutil
+import signal
 import subprocess
 import time
 from pathlib import Path
@@ -105,7 +106,10 @@ class FuseMapper:
                 stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
         end = time.monotonic() + self.request.config.timeout_s
         while source_of(self.mount_point) is None:
-            if fuse.poll() is not None or time.monotonic() > end:
+            if fuse.poll() == -signal.SIGSEGV:
+                raise Refusal("rbd-fuse has crashed, which is a known defect in Debian 13; use a "
+                              f"kernel with the RBD driver, such as Debian's, or see {log}")
+            if fuse.returncode is not None or time.monotonic() > end:
                 fuse.kill()
                 raise Refusal(f"rbd-fuse has not started; see {log}")
             time.sleep(POLL_S)

@@ -256,6 +256,13 @@ class BadInput(Case):
         self.refuses("cannot reach the service", keyless, "check")
         self.assertNotIn(self.disk, ceph.run("rados", "-p", "jsl", "ls"))
 
+    def test_a_crash_of_rbd_fuse_is_named(self) -> None:
+        program = first.bin / "rbd-fuse"
+        program.write_text('#!/bin/sh\nrm "$0"\nulimit -c 0\nkill -SEGV $$\n')
+        program.chmod(0o755)
+        self.refuses("rbd-fuse has crashed.* RBD driver", first, "create")
+        self.new_rows(first, 1)
+
     def test_an_image_of_someone_else_stays(self) -> None:
         ceph.run("rbd", "create", "--size", "8M", self.spec)
         for verb in "check", "create", "attach", "delete":
