@@ -21,7 +21,7 @@ from typing import Any
 from fixture import BIN, SOURCE, Cluster, expect, same
 from guest import booted, eventually, say
 from installation import SLOW_SETTINGS, SlowClient, upload_packages
-from systems import DEBIAN_12_RBD, output_of
+from systems import WITH_RBD, output_of
 from workloads import Ledger, Rows, repeating
 
 sys.path.append(str(SOURCE / "tests/integration/disks"))
@@ -188,7 +188,7 @@ def check_file_system(image: str) -> None:
 
 
 isolate()
-with booted(DEBIAN_12_RBD, real_time=True) as (guest,), ExitStack() as stack:
+with booted(WITH_RBD, real_time=True) as (guest,), ExitStack() as stack:
     ceph = Ceph(Path(os.environ["TMPDIR"]), HOST)
     stack.callback(ceph.stop)
     ceph.start()

@@ -5,6 +5,7 @@ Both are cached. Building them needs root and a Debian mirror (MIRROR).
 """
 
 import os
+import platform
 import re
 import shutil
 import subprocess
@@ -122,6 +123,8 @@ class System:
 
 DEBIAN_12 = System("bookworm", "amd64", ("amd64",))
 DEBIAN_13 = System("trixie", "amd64", ("amd64",))
-DEBIAN_12_RBD = System("bookworm", "amd64", ("amd64",), ("ceph-common",))
+# Ceph's servers run on the host, so this guest has the host's release.
+WITH_RBD = System(platform.freedesktop_os_release()["VERSION_CODENAME"], "amd64", ("amd64",),
+                  ("ceph-common",))
 ARM64 = System("trixie", "arm64", ("arm64", "arm64-16k"), ("openjdk-25-jdk-headless",),
                (*KERNEL_TESTS, "tests/unit/test_"))

@@ -18,6 +18,11 @@ if [ -z "${is_prepared:-}" ]; then
 	prepare_for_pages "$1" "$debs"
 	cp "$here/../../doc/guides/disks.md" "$tree/root/jsl"
 	cp "$here/../../tests/integration/volumes/Ledger.java" "$tree/srv"
+	cc -D_GNU_SOURCE -shared -fPIC -o "$tree/usr/local/lib/fuse_defaults.so" \
+		"$here/../../tests/integration/disks/fuse_defaults.c"
+	printf '%s\n' '#!/bin/sh' \
+		'LD_PRELOAD=/usr/local/lib/fuse_defaults.so exec /usr/bin/rbd-fuse "$@"' |
+		install /dev/stdin "$tree/usr/local/bin/rbd-fuse"
 	enter net /root/jsl/disks_page.sh download >"$tmp/log" 2>&1 || { tail "$tmp/log" && exit 1; }
 	is_prepared=yes unshare --net "$0" "$tree" "$debs"
 	exit

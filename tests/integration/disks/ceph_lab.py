@@ -27,12 +27,21 @@ def isolate() -> None:
                 env=os.environ | {"TMPDIR": directory}))
 
 
+def repair_rbd_fuse(directory: Path) -> Path:
+    """Builds the library that the driver's service must preload."""
+    library = directory / "fuse_defaults.so"
+    subprocess.check_call(["cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library,
+                           SOURCE / "tests/integration/disks/fuse_defaults.c"])
+    return library
+
+
 class Ceph:
     """It has one monitor and one OSD, and the user jsl can reach only the pool jsl."""
 
     def __init__(self, directory: Path, host: str = "127.0.0.1") -> None:
         self.dir, self.conf = directory, directory / "ceph.conf"
         self.daemons: list[Process] = []
+        self.preload = repair_rbd_fuse(directory)
         settings = dict(
             fsid=uuid.uuid4(), mon_host=f"[v2:{host}:3300,v1:{host}:6789]", run_dir=directory,
             crash_dir=directory, keyring=f"{directory}/$name.key", log_file="/dev/null",
@@ -93,9 +102,9 @@ class Machine:
                         directory=str(self.dir), user="nobody") | settings
         self.conf.write_text("".join(f"{k} = {json.dumps(v)}\n" for k, v in settings.items()))
         self.service = Process(
-            ["systemd-socket-activate", "--listen", self.socket,
+            ["systemd-socket-activate", "--listen", self.socket, "--setenv", "LD_PRELOAD",
              "/usr/bin/python3", "-B", "-m", "jsl_rbd", self.conf], self.dir / "log", cwd=DRIVER,
-            env={"PATH": f"{self.bin}:/usr/sbin:/usr/bin"})
+            env={"PATH": f"{self.bin}:/usr/sbin:/usr/bin", "LD_PRELOAD": str(ceph.preload)})
         wait_for("the service", self.socket.exists)
 
     def stop(self) -> None:

@@ -151,7 +151,7 @@ class Server(Host):
             "service", "systemd-socket-activate", "--listen", SOCKET,
             "env", f"PYTHONPATH={DRIVER}", f"PYTHONPYCACHEPREFIX={lab.cluster.dir}/pycache",
             f"ORDERS={lab.orders}", f"MACHINE={self.number}", "PATH=/usr/sbin:/usr/bin",
-            "/usr/bin/python3", *lab.service, self.service_conf)
+            f"LD_PRELOAD={lab.ceph.preload}", "/usr/bin/python3", *lab.service, self.service_conf)
         wait_for("the service", self.path(SOCKET).exists)
         shutil.chown(self.path(SOCKET), "nobody")
         for node in self.peer, self.gateway:
