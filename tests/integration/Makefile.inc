@@ -32,7 +32,8 @@ check_PROGRAMS += %D%/netns_hub
 %C%_netns_hub_LDADD =
 
 EXTRA_DIST += %D%/compiled.c %D%/agent/json %D%/api/aws %D%/api/generated %D%/api/junit \
-	%D%/api/piston %D%/api/validator %D%/client/mcp_official %D%/page/npm %D%/store/backups
+	%D%/api/piston %D%/api/validator %D%/client/mcp_official %D%/page/npm %D%/store/backups \
+	%D%/disks/fuse_defaults.c
 
 include $(srcdir)/tests/integration/disk/Makefile.inc
 include $(srcdir)/tests/integration/jars/Makefile.inc
