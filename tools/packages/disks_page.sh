@@ -19,7 +19,16 @@ operate() {
 	sed -n "s/^| $1[^|]*| .\([^|]*\). |.*/\1 ${2:-}/p" $here/disks.md | grep . | as_user /srv
 }
 
-download() { blocks sh 'Install Ceph' disks.md | sed 's/^sudo apt/apt-get --download-only/' | sh -e; }
+jsl_installation() { blocks sh 'Add a machine' cluster.md | grep 'apt install'; }
+
+# apt may choose other dependencies for jsl alone than for jsl with the driver.
+download() {
+	cd /srv/debs
+	{
+		jsl_installation
+		blocks sh 'Install Ceph' disks.md
+	} | sed 's/^sudo apt/apt-get --download-only/' | sh -e
+}
 
 # add_devices LOOP: that device becomes the spare partition.
 add_devices() {
@@ -40,7 +49,7 @@ add_devices() {
 
 # set_up_jsl ARGUMENT...
 set_up_jsl() {
-	blocks sh 'Add a machine' cluster.md | grep 'apt install' | as_user /srv/debs >/dev/null
+	jsl_installation | as_user /srv/debs >/dev/null
 	jsl-setup "$@" >/dev/null
 	cp /etc/jsl/caddy-root.crt /usr/local/share/ca-certificates
 	update-ca-certificates >/dev/null
