@@ -11,14 +11,9 @@ replicas:
   - {name: jsl-worker, count: 1}
 configMapGenerator:
   # The heap limit exceeds a worker's memory on purpose, so that a job can exhaust its pod.
-  # Probes that coincide stall the node for longer than the default lease. The cluster would keep
-  # working, but would rightly report timing_stretched most of the time.
   - name: jsl
     behavior: merge
-    literals:
-      - |
-        rest.conf=runner { memory-mb = 2048 }
-        election { lease-ms = 4000  lease-max-ms = 30000 }
+    literals: ["rest.conf=runner { memory-mb = 2048 }"]
 patches:
   - target: {kind: StatefulSet}
     patch: |
