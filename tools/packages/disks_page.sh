@@ -27,7 +27,7 @@ download() {
 	{
 		jsl_installation
 		blocks sh 'Install Ceph' disks.md
-	} | sed 's/^sudo apt/apt-get --download-only/' | sh -e
+	} | sed 's/^sudo apt/apt-get --download-only/' | bash -e
 }
 
 # add_devices LOOP: that device becomes the spare partition.
