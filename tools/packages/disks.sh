@@ -79,7 +79,11 @@ add_machine() {
 	page "$1" add_user
 }
 
-ceph_is_healthy() { on $entry timeout 20 ceph health detail | tee /dev/stderr | grep -qx HEALTH_OK; }
+ceph_is_healthy() {
+	on $entry timeout 20 ceph health detail | tee /dev/stderr |
+		grep -xE 'HEALTH_OK( \(muted: MGR_MODULE_DEPENDENCY\))?'
+}
+
 has_standby() { client disk safe --json | jq -e .standby && client health | grep -x ok; }
 
 await_health() {
@@ -108,6 +112,9 @@ ceph_is_set_up() {
 	on_each follow 'Add the partitions'
 	page 1 follow 'Create the pool and its user'
 	page 1 follow 'Shorten the timers'
+	if on 1 grep -qx VERSION_CODENAME=trixie /etc/os-release; then
+		page 1 follow 'Mute a warning on Debian 13'
+	fi
 	wait_for "a healthy Ceph" ceph_is_healthy
 }
 
