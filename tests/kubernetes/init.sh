@@ -58,8 +58,10 @@ makeIPTablesUtilChains: false
 runtimeRequestTimeout: 10m
 END
 
-# In the root control group, each thread of these daemons would outweigh all pods together.
+# These daemons can fill the only processor while they replace pods, so the pods get precedence.
+echo +cpu >/sys/fs/cgroup/cgroup.subtree_control
 mkdir /sys/fs/cgroup/system
+echo 15 >/sys/fs/cgroup/system/cpu.weight
 echo $$ >/sys/fs/cgroup/system/cgroup.procs
 containerd &
 for _ in $(seq 600); do [ -S /run/containerd/containerd.sock ] || sleep 1; done

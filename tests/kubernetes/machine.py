@@ -81,6 +81,13 @@ def try_kubectl(*arguments: str) -> str:
         return str(failure)
 
 
+def follow_logs() -> Process:
+    """Copies the logs of the current pods, which the kubelet deletes together with a pod."""
+    return Process(["kubectl", KUBECONFIG, "--cache-dir=cache", "--namespace=jsl", "logs",
+                    "--follow", "--selector=app", "--prefix", "--tail=-1", "--ignore-errors",
+                    "--max-log-requests=20"], Path("disruptions.log"))
+
+
 def make_network() -> None:
     enter_network_namespace()
     os.environ["no_proxy"] = os.environ["NO_PROXY"] = "*"

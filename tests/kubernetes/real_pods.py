@@ -143,6 +143,7 @@ def under_load(api: Client) -> Iterator[None]:
     """No call may fail during the block, and the jobs that were submitted before it must finish."""
     jobs = [submit(api, "echo") for _ in range(3)]
     done = threading.Event()
+    logs = machine.follow_logs()
     with ThreadPoolExecutor() as pool:
         calls = pool.submit(call_until, api, done)
         try:
@@ -152,6 +153,7 @@ def under_load(api: Client) -> Iterator[None]:
                 result(api, job)
         finally:
             done.set()
+            logs.end()
     print(f"{len(calls.result())} calls")
     same("the failed calls", [], [call for call in calls.result() if call.data != b"hello"])
     same("the restarted containers", [], [
