@@ -120,15 +120,10 @@ def result(api: Client, job: str) -> Any:
     return ended
 
 
-def is_healthy(response: Response) -> bool:
-    """The pods and their probes saturate the node, so the cluster rightly stretches its timing."""
-    return response.status == 200 and all(
-        problem["code"] == "timing_stretched" for problem in response.json["problems"])
-
-
 def wait_for_health(api: Client) -> None:
     wait_for_pods()
-    eventually("a healthy cluster", lambda: api.try_send("GET", "/health"), is_healthy)
+    eventually("a healthy cluster", lambda: api.try_send("GET", "/health"),
+               lambda response: response.status == 200 and response.json["status"] == "ok")
 
 
 def call_until(api: Client, done: threading.Event) -> list[Response]:
