@@ -61,6 +61,8 @@ class Faults(unittest.TestCase):
         cluster.peers[0].stop()
         shutil.rmtree(home)
         copy_jdk(new, home)
+        if new == old:
+            os.utime(home / "lib/modules")  # or the first archive would fit again
         cluster.start()
         self.assertFalse(shop.has_archive())
         shop.client("restart")
