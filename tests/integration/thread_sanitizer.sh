@@ -18,7 +18,7 @@ trap 'exit 1' HUP INT TERM
 read -ra flags < <(pkg-config --cflags --libs check libevent_core libprotobuf-c openssl)
 # CC may carry options of its own.
 # shellcheck disable=SC2086
-$CC -std=gnu11 -g -fsanitize=thread -I"$JSL_BUILD" -I"$JSL_BUILD/proto" -I"$JSL_SRC/include" \
+$CC -std=gnu2x -g -fsanitize=thread -I"$JSL_BUILD" -I"$JSL_BUILD/proto" -I"$JSL_SRC/include" \
 	-I"$JSL_SRC/lib" -DJSL_WRITER='"unused"' -o "$dir/test" \
 	-Wl,--wrap=jsl_node__datagram_send "$JSL_SRC/tests/io/test_node_token.c" \
 	"$JSL_SRC"/lib/{node,cluster,election}/*.c \

@@ -87,7 +87,7 @@ libraries="check libcrypto libevent_core libprotobuf-c"
 # run_cc ARGS...
 run_cc() {
 	# shellcheck disable=SC2046,SC2086
-	$CC -std=gnu11 -D_GNU_SOURCE -w -I"$src/include" -I"$src/lib" -I"${JSL_BUILD:-.}" \
+	$CC -std=gnu2x -D_GNU_SOURCE -w -I"$src/include" -I"$src/lib" -I"${JSL_BUILD:-.}" \
 		-I"${JSL_BUILD:-.}/proto" $(pkg-config --cflags $libraries) "$@"
 }
 

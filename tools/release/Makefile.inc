@@ -27,7 +27,7 @@ style:
 analyze: $(BUILT_SOURCES)
 	@$(linters) cppcheck clang-tidy
 lint: style analyze
-lint_flags = -std=gnu11 -DHAVE_CONFIG_H -DJSL_PKGDATADIR="x" -DJSL_PKGLIBEXECDIR="x" \
+lint_flags = -std=gnu2x -DHAVE_CONFIG_H -DJSL_PKGDATADIR="x" -DJSL_PKGLIBEXECDIR="x" \
 	-DJSL_WRITER="x" -DJSL_CODEMIRROR_DIR="x" \
 	-Iinclude -Ilib -I. $(EVENT_CFLAGS) $(EVHTTP_CFLAGS) $(PROTOBUF_C_CFLAGS) \
 	$(CRYPTO_CFLAGS) $(JANSSON_CFLAGS) $(CURL_CFLAGS) \

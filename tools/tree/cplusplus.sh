@@ -33,7 +33,7 @@ compilers=0
 for compiler in g++ clang++; do
 	command -v $compiler >/dev/null || continue
 	compilers=$((compilers + 1))
-	for standard in c++11 c++14 c++17 c++20; do
+	for standard in c++11 c++14 c++17 c++20 c++2b; do
 		if ! $compiler -std=$standard -Wall -Wextra -Werror -Iinclude -I"$JSL_BUILD/compat" \
 			-o "$tmp/one" "$tmp/one.cc" 2>>"$tmp/bad"; then
 			echo "$compiler -std=$standard: does not compile" >>"$tmp/bad"
