@@ -19,6 +19,7 @@ import { isAdmin, keyName, onUserChange, owns, signedIn } from "../session.js";
 import { filter, hasFilters, onFilters, parameters, setFilters } from "./filters.js";
 
 let pages = []; // the parameter "before" of each page from the second to the shown one
+/** @type {number | null} */
 let next = null; // that of the following page
 /** @type {Map<string, ListedFunction>} */
 let functions = new Map();

@@ -36,7 +36,7 @@ interface RunForm extends Record<"stdin" | "args" | "jdk", string> {
 	extras: Record<string, any>;
 }
 
-interface Origin {
+interface DraftOrigin {
 	/** The job that was last run or opened. */
 	job?: string;
 	/** The function that was last opened or deployed, and its version. */
@@ -51,7 +51,7 @@ interface Draft {
 	mode: string;
 	/** The form as it was opened, in JSON. */
 	pristine: string;
-	origin: Origin;
+	origin: DraftOrigin;
 }
 
 /** What differs between the plain Run view and a task. */

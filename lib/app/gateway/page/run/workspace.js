@@ -10,7 +10,7 @@ const SAVE_MS = 300;
 
 let draftName = ""; // "" until the first draft is entered
 let pristine = ""; // the form as it was opened, in JSON
-/** @type {Origin} */
+/** @type {DraftOrigin} */
 let origin = {};
 let timer = 0;
 
@@ -32,7 +32,7 @@ function flush() {
 	if (timer) save();
 }
 
-/** @param {Origin} fields */
+/** @param {DraftOrigin} fields */
 export function setOrigin(fields) {
 	origin = { ...origin, ...fields };
 	save();

@@ -25,6 +25,7 @@ let stored = null;
 let limits = limitControls({});
 let isHandoutOnly = false; // The user may not change the tests.
 let isChanged = false;
+/** @type {string | null} */
 let author = null; // the user who has made the changes
 let saving = new AbortController();
 

@@ -15,6 +15,7 @@ const AGAIN_AT_ONCE = 2;
 
 /** @type {Map<string, TaskResult[]>} by task, in the order in which they were read */
 const results = new Map();
+/** @type {string | null} */
 let reader = null; // the key that has read them
 
 /** @param {string[]} names */
