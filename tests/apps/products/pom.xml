@@ -28,18 +28,18 @@
             <artifactItem>
               <groupId>com.h2database</groupId>
               <artifactId>h2</artifactId>
-              <version>2.5.252</version>
+              <version>2.6.260</version>
             </artifactItem>
             <artifactItem>
               <groupId>org.gaul</groupId>
               <artifactId>s3proxy</artifactId>
-              <version>2.6.0</version>
+              <version>4.4.0</version>
               <classifier>jar-with-dependencies</classifier>
             </artifactItem>
             <artifactItem>
               <groupId>org.rocksdb</groupId>
               <artifactId>rocksdbjni</artifactId>
-              <version>11.8.1</version>
+              <version>11.14.0</version>
               <classifier>linux64</classifier>
             </artifactItem>
           </artifactItems>

@@ -17,7 +17,7 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-web</artifactId>
-      <version>5.2.3</version>
+      <version>5.2.4</version>
     </dependency>
   </dependencies>
 

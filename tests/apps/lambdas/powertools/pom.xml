@@ -34,7 +34,7 @@
     <dependency>
       <groupId>com.amazonaws</groupId>
       <artifactId>aws-xray-recorder-sdk-core</artifactId>
-      <version>2.21.0</version>
+      <version>2.21.2</version>
     </dependency>
     <dependency>
       <groupId>org.aspectj</groupId>
@@ -49,7 +49,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>aspectj-maven-plugin</artifactId>
-        <version>1.16.1</version>
+        <version>1.17.0</version>
         <configuration>
           <complianceLevel>17</complianceLevel>
           <aspectLibraries>
