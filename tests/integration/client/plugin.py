@@ -288,7 +288,9 @@ class Maven(InFolder):
     def test_the_variable_wins_and_is_hidden_from_other_plugins(self) -> None:
         # -X prints each parameter, which any plugin could fill from the environment like this.
         project("web2", folder="web")
-        self.mvn("-X", "jsl:deploy", "-Djsl.name=${env.JSL_TOKEN}", JSL_TOKEN=TOKEN)
+        # Maven 3.10 would replace a plain ${env.JSL_TOKEN} before it loads any plugin.
+        self.mvn("-X", "jsl:deploy", "-Djsl.name=${session.systemProperties(env.JSL_TOKEN)}",
+                 JSL_TOKEN=TOKEN)
         self.assertIsNone(stored("web2")["key"])
 
     def test_the_saved_credential_stays_with_its_gateway(self) -> None:
