@@ -14,6 +14,8 @@ AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
 AC_PROG_CXX
 AM_PROG_AR
+# Debian's default. Without it, libtool links each program of the build tree again when it first runs.
+LDFLAGS="-Wl,--enable-new-dtags $LDFLAGS"
 LT_INIT([disable-static])
 PKG_PROG_PKG_CONFIG
 PKG_INSTALLDIR

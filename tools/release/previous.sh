@@ -9,9 +9,11 @@ set -eu
 release=$JSL_SRC/tools/release
 
 # Optimisation changes neither an interface nor a protocol. Without it the build is quick.
+# configure.ac explains the linker's option, without which the objects could not be deleted.
 build_programs() {
 	./bootstrap &&
-		./configure -q --disable-tests --disable-dependency-tracking CC=gcc CFLAGS='-g -O0' &&
+		./configure -q --disable-tests --disable-dependency-tracking CC=gcc CFLAGS='-g -O0' \
+			LDFLAGS=-Wl,--enable-new-dtags &&
 		make -s -j"$(nproc)" all &&
 		find . -name '*.[ao]' -delete
 }
