@@ -70,12 +70,16 @@ START_TEST(nothing_of_the_host_is_visible)
 		     " \"/run\", \"/dev/shm\", \"/dev/tty\"})"
 		     " if (new File(p).exists()) System.out.println(p);"),
 		"");
+	/* /etc has only fonts, and what the links of this JDK point to */
 	expect_output(
 		&f,
-		MAIN("System.out.print(new TreeSet<>(Arrays.asList("
-		     "new File(\"/etc\").list())).toString().replaceAll("
-		     "\"java-[0-9]+-openjdk\", \"JAVA\").replace(\"fonts, \", \"\"));"),
-		access("/etc/ssl/certs/java", F_OK) == 0 ? "[JAVA, ssl]" : f.output);
+		MAIN("var names = new TreeSet<>(List.of(new File(\"/etc\").list()));"
+		     "Path home = Path.of(System.getProperty(\"java.home\"));"
+		     "for (String p : List.of(\"conf/security/java.security\","
+		     " \"lib/security/cacerts\"))"
+		     " names.remove(home.resolve(p).toRealPath().getName(1).toString());"
+		     "names.remove(\"fonts\"); System.out.print(names);"),
+		"[]");
 	/* only this program and jsl-box, whose files cannot be read */
 	expect_output(
 		&f,
