@@ -8,7 +8,7 @@
 #include "queue/leader_int.h"
 #include "test_queue_leader.h"
 
-static const struct jsl_queue_id key = {"sixteen bytes .."};
+static const struct jsl_queue_id key = {"a key"};
 
 static void submitters(int n)
 {

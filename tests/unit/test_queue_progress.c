@@ -8,7 +8,7 @@
 
 #define LIMIT 3000000
 
-static const struct jsl_queue_id key = {"sixteen bytes .."};
+static const struct jsl_queue_id key = {"a key"};
 
 static int progress(uint64_t link, uint8_t n, size_t len)
 {
