@@ -70,16 +70,6 @@ START_TEST(nothing_of_the_host_is_visible)
 		     " \"/run\", \"/dev/shm\", \"/dev/tty\"})"
 		     " if (new File(p).exists()) System.out.println(p);"),
 		"");
-	/* /etc has only fonts, and what the links of this JDK point to */
-	expect_output(
-		&f,
-		MAIN("var names = new TreeSet<>(List.of(new File(\"/etc\").list()));"
-		     "Path home = Path.of(System.getProperty(\"java.home\"));"
-		     "for (String p : List.of(\"conf/security/java.security\","
-		     " \"lib/security/cacerts\"))"
-		     " names.remove(home.resolve(p).toRealPath().getName(1).toString());"
-		     "names.remove(\"fonts\"); System.out.print(names);"),
-		"[]");
 	/* only this program and jsl-box, whose files cannot be read */
 	expect_output(
 		&f,
@@ -96,6 +86,25 @@ START_TEST(nothing_of_the_host_is_visible)
 			   " try { new FileOutputStream(p); System.out.println(p); }"
 			   " catch (IOException e) { }"),
 		      "");
+	fixture_deinit(&f);
+}
+END_TEST
+
+START_TEST(etc_has_only_fonts_and_what_the_jdk_links_to)
+{
+	struct fixture f;
+
+	if (!fixture_init(&f))
+		return;
+	expect_output(
+		&f,
+		MAIN("var names = new TreeSet<>(List.of(new File(\"/etc\").list()));"
+		     "Path home = Path.of(System.getProperty(\"java.home\"));"
+		     "for (String p : List.of(\"conf/security/java.security\","
+		     " \"lib/security/cacerts\"))"
+		     " names.remove(home.resolve(p).toRealPath().getName(1).toString());"
+		     "names.remove(\"fonts\"); System.out.print(names);"),
+		"[]");
 	fixture_deinit(&f);
 }
 END_TEST
@@ -299,8 +308,9 @@ START_TEST(a_missing_layer_refuses_the_job_by_its_name)
 END_TEST
 
 SUITE_MAIN("runner box", environment_is_exact, nothing_of_the_host_is_visible,
-	   there_is_no_network, no_descriptor_is_inherited,
-	   standard_streams_have_their_usual_names, nothing_survives_a_job, disk_is_small,
-	   layers_are_listed, without_a_sandbox_it_is_said_loudly,
+	   etc_has_only_fonts_and_what_the_jdk_links_to, there_is_no_network,
+	   no_descriptor_is_inherited, standard_streams_have_their_usual_names,
+	   nothing_survives_a_job, disk_is_small, layers_are_listed,
+	   without_a_sandbox_it_is_said_loudly,
 	   its_files_may_lie_where_the_user_cannot_go,
 	   a_missing_layer_refuses_the_job_by_its_name)
