@@ -18,7 +18,7 @@
             <artifactItem>
               <groupId>org.keycloak</groupId>
               <artifactId>keycloak-quarkus-dist</artifactId>
-              <version>26.8.4</version>
+              <version>26.7.3</version>
               <type>zip</type>
             </artifactItem>
           </artifactItems>

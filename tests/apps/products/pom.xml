@@ -33,7 +33,7 @@
             <artifactItem>
               <groupId>org.gaul</groupId>
               <artifactId>s3proxy</artifactId>
-              <version>4.4.0</version>
+              <version>4.1.0</version>
               <classifier>jar-with-dependencies</classifier>
             </artifactItem>
             <artifactItem>

@@ -11,7 +11,7 @@
     <maven.compiler.source>17</maven.compiler.source>
     <maven.compiler.target>17</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <quarkus.version>3.40.2.1</quarkus.version>
+    <quarkus.version>3.34.2</quarkus.version>
   </properties>
 
   <dependencyManagement>
