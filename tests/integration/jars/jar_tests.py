@@ -159,6 +159,7 @@ class Builds(Case):
         dotted = [Item('./'), *[replace(item, name=f'./{item.name!s}') for item in items]]
         for name, data in {'Windows': pack([Item('d\\', system=DOS), *windows]),
                            'zip64 behind a script': b'#!/bin/sh\n' + pack(items, zip64=True),
+                           'Quarkus': pack([Item('d/'), *items, Item('d/', offset=0)]),
                            'tar': pack(dotted, comment=b'PK') + bytes(999)}.items():
             with self.subTest(name):
                 self.expect({'read d/\xe4': 'x'}, archive=store(data), handler=LAMBDA)
@@ -238,6 +239,7 @@ class Hostile(Case):
             'its checksum is wrong': program(Item('c', b'x', crc=0)),
             'two headers that differ': program(Item('abcd', local_name=b'../x')),
             'overlaps another one': pack([Item('a', b'x'), Item('b', b'x', offset=0)]),
+            '"a", which overlaps': pack([Item('a', b'x'), Item('a', b'x', size=9, offset=0)]),
             'nested jar "lib/a.jar" unpacks to more': function(
                 Item('lib/a.jar', pack([bomb, bomb]))),
             'has nested jars that unpack to more than 1024 MB': function(

@@ -11,7 +11,9 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
@@ -147,6 +149,7 @@ final class Zip implements Closeable {
 				" MB: its entries are too many, or their names too long");
 		directoryBytes = (int)length;
 		readItems(read(start, directoryBytes));
+		dropRepeats();
 		placeItems(start - offset, offset);
 	}
 
@@ -159,6 +162,18 @@ final class Zip implements Closeable {
 		}
 		if (items.size() > ITEMS_MAX)
 			throw tooMany();
+	}
+
+	/** Quarkus lists one entry twice in the directory of its package for Lambda. */
+	private void dropRepeats() {
+		List<ZipItem> inOrder = new ArrayList<>(items);
+		Set<ZipItem> repeated = new HashSet<>();
+
+		Collections.sort(inOrder);
+		for (int i = 1; i < inOrder.size(); i++)
+			if (inOrder.get(i).repeats(inOrder.get(i - 1)))
+				repeated.add(inOrder.get(i - 1));
+		items.removeAll(repeated);
 	}
 
 	/** Give each entry its own range before @directoryAt, and add up the sizes. */

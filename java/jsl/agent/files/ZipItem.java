@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.util.Arrays;
 
 /** One entry of a zip, as its central directory describes it (APPNOTE.TXT, 4.3.12). */
 final class ZipItem implements Comparable<ZipItem> {
@@ -161,6 +162,13 @@ final class ZipItem implements Comparable<ZipItem> {
 
 	boolean isUndated() {
 		return modifiedMs() < FIRST_REAL_MS;
+	}
+
+	/** Whether both describe the same bytes in the same way, under the same name. */
+	boolean repeats(ZipItem other) {
+		return offset == other.offset && packedSize == other.packedSize && size == other.size &&
+			crc == other.crc && method == other.method && flags == other.flags &&
+			Arrays.equals(rawName, other.rawName);
 	}
 
 	/** The order in the file. */
