@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
@@ -75,6 +78,17 @@ final class Archive {
 			else if (isArchive(file) && !files.containsValue(file) && folder.add(files, file))
 				follow(files, folder, file, out);
 		}
+	}
+
+	/** The @names that are not in the lib/ of @archive, whose jars are on the class path anyway. */
+	static List<String> notBundled(Path archive, Collection<String> names) throws IOException {
+		List<String> rest = new ArrayList<>(names);
+
+		try (JarFile file = new JarFile(archive.toFile(), false)) {
+			rest.removeIf(name -> name.matches("lib/[^./][^/]*\\.jar") &&
+				file.getEntry(name) != null);
+		}
+		return rest;
 	}
 
 	static boolean isArchive(Path file) {

@@ -79,7 +79,8 @@ final class Code {
 			return;
 		}
 		request.put("archive", uploads.store(artifact, name));
-		addClassPath(new ArrayList<>(files.keySet()), files, name);
+		if (files.size() > 1)
+			addClassPath(Archive.notBundled(artifact, files.keySet()), files, name);
 	}
 
 	/** The jar may work without its libraries, because a fat jar can have a Class-Path too. */

@@ -177,6 +177,18 @@ class ThinJars(InFolder):
             self.assertEqual([item["name"] for item in request.pop("jars")], self.libraries)
             self.assertEqual(request, {"archive": sha256(Path("app/run.jar").read_bytes())})
 
+    def test_a_package_for_lambda_needs_only_the_libraries_that_it_lacks(self) -> None:
+        bundled = [f"lib/{n}.jar" for n in range(70)]
+        jar("t/function.zip", " ".join([*bundled, "lib/other.jar", "elsewhere.jar"]))
+        with zipfile.ZipFile("t/function.zip", "a") as archive:
+            for name in *bundled, "elsewhere.jar":
+                archive.writestr(name, "")
+        for name in *bundled, "lib/other.jar", "elsewhere.jar":
+            jar(f"t/{name}", name.replace("/", "-") + ".missing")
+        run = client("deploy f t/function.zip --handler A", *[HAS] * 3, DEPLOYED)
+        self.assertEqual([item["name"] for item in run.requests[-1].json()["jars"]],
+                         ["lib/other.jar", "elsewhere.jar"])
+
     def test_only_a_missing_file_suggests_the_directory(self) -> None:
         for message, suggests in [("java.nio.file.NoSuchFileException: a.dat", True),
                                   ("java.sql.SQLException: wrong password", False),

@@ -190,6 +190,10 @@ class Program(InFolder):
         plain = api.with_new_key("plain").token
         plugin("deploy", "--name", "thin2", JSL_TOKEN=plain)
         self.assertEqual([j["name"] for j in stored("thin2")["request"]["jars"]], ["lib/a b.jar"])
+        with zipfile.ZipFile("t/app.jar", "a") as archive:
+            archive.write("t/lib/a b.jar", "lib/a b.jar")
+        plugin("deploy", "--name", "thin2", JSL_TOKEN=plain)
+        self.assertNotIn("jars", stored("thin2")["request"])
 
     def test_mistakes_get_the_advice_of_the_client(self) -> None:
         def advice(output: str) -> list[str]:

@@ -3,6 +3,7 @@
 
 #include "config.h"
 
+#include <fnmatch.h>
 #include <string.h>
 
 #include "app/client/base/file.h"
@@ -11,6 +12,7 @@
 #include "app/client/input/application.h"
 #include "app/client/input/archive.h"
 #include "app/client/input/manifest.h"
+#include "app/client/input/zip_reader.h"
 #include "app/client/input/zip_writer.h"
 #include "app/project/paths.h"
 #include "base/cleanup.h"
@@ -114,11 +116,31 @@ static int attach_libraries(struct client_archive *a)
 	return 0;
 }
 
+/* The jars in the archive's own lib/ are on the class path anyway. */
+static void drop_bundled(struct client_archive *a)
+{
+	zip_t *zip = client_zip_open(a->path);
+	const char *name;
+	json_t *path;
+	void *next;
+
+	if (zip == NULL)
+		return;
+	json_object_foreach_safe(a->files, next, name, path)
+	{
+		if (fnmatch("lib/*.jar", name, FNM_PATHNAME | FNM_PERIOD) == 0 &&
+		    zip_name_locate(zip, name, 0) >= 0)
+			json_object_del(a->files, name);
+	}
+	zip_discard(zip);
+}
+
 /* The jar may work without its libraries, because a fat jar can have a Class-Path too. */
 static int attach_unpacked(struct client_archive *a)
 {
 	if (client_attach_path(a->data, place_of(a), a->path) != 0)
 		return CLIENT_EXIT_USAGE;
+	drop_bundled(a);
 	if (json_object_size(a->files) <= 1)
 		return 0;
 	if (fits_jars(a))
