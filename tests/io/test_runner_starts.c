@@ -104,10 +104,13 @@ START_TEST(w6_a_suspension_ends_with_the_start)
 	expect_end(&t, JSL_STATUS_OK, "");
 	jsl_instance_resume_start(t.i);
 	begin(STARTS(BEGUN "Thread.sleep(500);"));
-	if (!t.ready) /* the next frame is STARTED */
+	while (!t.ready &&
+	       !t.ended) { /* a suspension crosses each frame, and so STARTED */
+		jsl_instance_resume_start(t.i);
 		poll(&(struct pollfd){t.i->vm->frames.fd, POLLIN, 0}, 1, -1);
-	jsl_instance_suspend_start(t.i);
-	wait_ready(&t);
+		jsl_instance_suspend_start(t.i);
+		turn(&f);
+	}
 	ck_assert_int_eq(t.i->cpu.activity, JSL_CPU_ACTIVE);
 	jsl_instance_suspend_start(t.i);
 	expect_body(&t, "/", "fine");
