@@ -27,7 +27,7 @@ START_TEST(s9_a_waiting_key_saves_at_most_ten_minutes)
 {
 	static struct jsl_store store;
 	struct jsl_store_accounts *all = &store.session.accounts;
-	struct jsl_store_account waiting = {.share = 1, .ready.n = 1};
+	static struct jsl_store_account waiting = {.share = 1, .ready.n = 1};
 
 	jsl_list_init(&all->busy);
 	jsl_list_push_back(&all->busy, &waiting.list);
