@@ -49,7 +49,8 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>aspectj-maven-plugin</artifactId>
-        <version>1.17.0</version>
+        <!-- Later versions need Maven 3.9, and Debian 12 has 3.8. -->
+        <version>1.16.1</version>
         <configuration>
           <complianceLevel>17</complianceLevel>
           <aspectLibraries>
