@@ -54,7 +54,7 @@ own_sources() {
 		;;
 	copies) echo "$src"/lib/app/volumes/*.c "$src"/tests/sim/{copies/*,options}.c && return ;;
 	ownership) echo "$src"/lib/app/ownership/*.c "$src"/tests/sim/{ownership/*,options}.c && return ;;
-	volume_trials) echo "$src"/lib/app/volumes/*.c "$src/tests/unit/test_$1.c" && return ;;
+	volume_*) echo "$src"/lib/app/volumes/*.c "$src/tests/unit/test_$1.c" && return ;;
 	pool*) echo "$src"/lib/app/functions/pool/*/*.c "$src/tests/unit/test_$1.c" && return ;;
 	router*)
 		echo "$src"/lib/{app/functions/{model/placement,router/*},request/stream}.c

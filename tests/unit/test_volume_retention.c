@@ -4,7 +4,7 @@
 #include "config.h"
 
 #include "../lib/suite.h"
-#include "app/volumes/retention.h"
+#include "app/volumes/inventory.h"
 
 #define HOUR UINT64_C(3600000)
 #define DAY  (24 * HOUR)
@@ -68,7 +68,47 @@ START_TEST(a_snapshot_from_the_future_displaces_nothing)
 }
 END_TEST
 
+/* A restore has filled the live directory from snapshot 1, and a command begins now. */
+static void begin_command(struct jsl_inventory *inv, struct jsl_arbiter_state *next)
+{
+	const struct jsl_arbiter_state old = JSL_ARBITER_STATE_INIT;
+
+	*inv = (struct jsl_inventory){.dirs[JSL_ARBITER_LIVE].twin = {7, 1}};
+	*next = old;
+	next->causes[JSL_ARBITER_SPARE] = JSL_STEP_COMMAND;
+	jsl_inventory_save(inv, NOW, 1, &old,
+			   &(struct jsl_arbiter_action){.step = JSL_STEP_COMMAND,
+							.state = *next,
+							.change = JSL_ARBITER_ARMED});
+}
+
+/* Its kind no longer keeps snapshot 1. */
+static bool keeps_restored_snapshot(const struct jsl_inventory *inv, uint64_t now_ms)
+{
+	const struct jsl_retention r = {
+		.now_ms = now_ms, .is_in_use = true, .holds = &inv->holds};
+	struct jsl_retention_entry restored = {
+		.id = 1, .kind = JSL_KIND_REPLACED, .time_ms = NOW - 7 * DAY};
+
+	jsl_retention_judge(&r, &restored, 1);
+	return restored.fate != JSL_FATE_FORGET;
+}
+
+START_TEST(a_command_holds_the_restored_snapshot_until_its_copy_is_stored)
+{
+	struct jsl_arbiter_state state;
+	struct jsl_inventory inv;
+
+	begin_command(&inv, &state);
+	ck_assert(keeps_restored_snapshot(&inv, NOW + 7 * DAY - 1));
+	ck_assert(!keeps_restored_snapshot(&inv, NOW + 7 * DAY));
+	jsl_inventory_store(&inv, &state, JSL_ARBITER_SPARE, 2, true);
+	ck_assert(!keeps_restored_snapshot(&inv, NOW));
+}
+END_TEST
+
 SUITE_MAIN("volume_retention", each_kind_keeps_the_numbers_of_the_manual,
 	   an_undo_stays_for_seven_days,
 	   beyond_a_bound_the_oldest_and_the_newest_undos_stay,
-	   a_snapshot_from_the_future_displaces_nothing)
+	   a_snapshot_from_the_future_displaces_nothing,
+	   a_command_holds_the_restored_snapshot_until_its_copy_is_stored)

@@ -21,6 +21,16 @@ static void note_marks(struct jsl_inventory *inv, uint32_t dir,
 		inv->undo = (struct jsl_undo){0};
 }
 
+/*
+ * V11. A failing repository may never get the copy of the live data, and the snapshot
+ * that has last matched that data is then all that is left of it.
+ */
+static void hold_twin(struct jsl_inventory *inv, uint64_t now_ms, uint32_t live)
+{
+	jsl_retention_hold(&inv->holds, now_ms,
+			   JSL_RULE(V11_UNSAVED) ? inv->dirs[live].twin.id : 0);
+}
+
 void jsl_inventory_save(struct jsl_inventory *inv, uint64_t now_ms, uint64_t version,
 			const struct jsl_arbiter_state *old,
 			const struct jsl_arbiter_action *save)
@@ -35,7 +45,7 @@ void jsl_inventory_save(struct jsl_inventory *inv, uint64_t now_ms, uint64_t ver
 		inv->dirs[aside].time_ms = now_ms;
 		inv->dirs[aside].version = version;
 		if (save->step != JSL_STEP_RELEASE)
-			jsl_retention_hold(&inv->holds, now_ms, 0);
+			hold_twin(inv, now_ms, old->dirs[JSL_ARBITER_LIVE]);
 	}
 	/* The digest of a backup does not notice all writes of an instance. */
 	if (save->change == JSL_ARBITER_UNDONE)
@@ -53,8 +63,9 @@ void jsl_inventory_save(struct jsl_inventory *inv, uint64_t now_ms, uint64_t ver
 void jsl_inventory_store(struct jsl_inventory *inv, const struct jsl_arbiter_state *state,
 			 uint32_t dir, uint32_t id, bool is_new)
 {
-	if (!is_new && JSL_RULE(V11_HOLD))
-		jsl_retention_hold(&inv->holds, inv->dirs[dir].time_ms, id);
+	if (state->causes[dir] != JSL_STEP_RELEASE)
+		jsl_retention_hold(&inv->holds, inv->dirs[dir].time_ms,
+				   !is_new && JSL_RULE(V11_HOLD) ? id : 0);
 	if (inv->undo.time_ms == inv->dirs[dir].time_ms &&
 	    inv->undo.cause == state->causes[dir])
 		inv->undo.id = id;
