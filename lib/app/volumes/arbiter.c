@@ -84,17 +84,23 @@ static bool is_irreversible(const struct jsl_arbiter *a)
 	return (a->trial & JSL_ARBITER_BACKGROUND) != 0 && JSL_RULE(V8_FINAL);
 }
 
+/* The live directory then serves, or is the copy from before an import. */
+static bool needs_sync(const struct jsl_arbiter *a, enum jsl_arbiter_change change)
+{
+	if (change == JSL_ARBITER_SWITCHED)
+		return !a->view.is_arriving && JSL_RULE(V11_SYNC);
+	return change == JSL_ARBITER_SETTLED && a->is_touched && JSL_RULE(V4_SYNC);
+}
+
 static void order_save(struct jsl_arbiter *a, enum jsl_arbiter_change change,
 		       struct jsl_arbiter_state state)
 {
 	state.has_undo = change == JSL_ARBITER_ARMED && !is_irreversible(a);
-	a->saving = (struct jsl_arbiter_action){
-		.kind = JSL_ARBITER_SAVE,
-		.step = a->running,
-		.state = state,
-		.change = change,
-		.needs_sync = change == JSL_ARBITER_SETTLED && a->is_touched &&
-			      JSL_RULE(V4_SYNC)};
+	a->saving = (struct jsl_arbiter_action){.kind = JSL_ARBITER_SAVE,
+						.step = a->running,
+						.state = state,
+						.change = change,
+						.needs_sync = needs_sync(a, change)};
 	order(a, JSL_ARBITER_SAVING, a->saving);
 }
 

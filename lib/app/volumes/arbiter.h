@@ -150,8 +150,8 @@ enum jsl_arbiter_action_kind {
 	JSL_ARBITER_AWAIT_LOCK,
 	/*
 	 * Store .state atomically and durably, however many tries it takes. With
-	 * .needs_sync, make the live directory durable first. Then call
-	 * jsl_arbiter_saved().
+	 * .needs_sync, first make the directory durable that has been live until now.
+	 * Then call jsl_arbiter_saved().
 	 */
 	JSL_ARBITER_SAVE,
 

@@ -324,6 +324,8 @@ void rules_save(const struct jsl_arbiter_state *next)
 	note_replaced(next);
 	if (!is_switch)
 		return;
+	expect(dir_with(JSL_ARBITER_LIVE)->synced == live,
+	       "V11: a power cut could damage the data from before an import");
 	if (w.takes_snapshots) {
 		promise(live, 0);
 		promise_last_periodic();
