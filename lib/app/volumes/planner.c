@@ -300,6 +300,18 @@ static void review_step(struct jsl_planner *p, uint64_t now_ms)
 
 /* ---- the view ---- */
 
+/*
+ * V11. Each trial cancels the upload to a failing repository, so frequent commands would
+ * keep a repaired one from ever showing that it works.
+ */
+static bool is_failing(const struct jsl_planner *p)
+{
+	bool is_recovering = p->step.kind == JSL_STEP_SNAPSHOT && p->step.has_progress &&
+			     !p->view.arbiter.is_stalled && JSL_RULE(V11_RECOVERING);
+
+	return (p->agenda.backoff_ms != 0 && !is_recovering) || p->inventory.is_lost;
+}
+
 static void review_repository(struct jsl_planner *p, uint64_t now_ms)
 {
 	struct jsl_arbiter_view *view = &p->view.arbiter;
@@ -311,12 +323,13 @@ static void review_repository(struct jsl_planner *p, uint64_t now_ms)
 	else if (p->stall_ms == 0 || p->stall_ms > now_ms + STALL_MS)
 		p->stall_ms = now_ms + STALL_MS;
 	view->is_stalled = p->stall_ms != 0 && p->stall_ms <= now_ms;
-	view->is_failing = p->agenda.backoff_ms != 0 || p->inventory.is_lost;
+	view->is_failing = is_failing(p);
 	jsl_arbiter_set_view(&p->arbiter, view);
 }
 
 void jsl_planner_progress(struct jsl_planner *p, uint64_t now_ms)
 {
+	p->step.has_progress = true;
 	if (p->stall_ms != 0)
 		p->stall_ms = now_ms + STALL_MS;
 }

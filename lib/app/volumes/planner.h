@@ -80,7 +80,7 @@ struct jsl_step {
 	bool is_new;
 
 	/* Private. */
-	bool had_writer;
+	bool had_writer, has_progress;
 	uint64_t live_digest;
 	enum {
 		JSL_STEP_BEGINS,

@@ -97,7 +97,8 @@ void rules_forget(const struct snapshot *s)
 {
 	uint64_t history = w.file.state.history;
 
-	expect(history == 0 || history == w.worker.judged_history,
+	/* The store may be restored while restic is already forgetting. */
+	expect(w.worker.was_judged_in_use,
 	       "V12: a snapshot is forgotten after a restore of the store");
 	/* The data from before an interrupted command stays only as long as any undo. */
 	if (w.ledger.is_in_doubt && rules_is_before_command(s->state))

@@ -348,6 +348,19 @@ void rules_backup(const struct snapshot *s, const struct dir *d)
 	       "V11: data that a snapshot has gets another one");
 }
 
+/* A command may interrupt an upload only if that costs no copy. */
+void rules_cancel(const struct task *k)
+{
+	const struct jsl_planner *p = &w.worker.planner;
+
+	if (k->has_progress && w.repository.health <= IS_SLOW && !p->inventory.is_lost &&
+	    !p->view.arbiter.is_stalled && p->arbiter.open.has_yielded &&
+	    jsl_arbiter_wanted_trial(&p->arbiter) == JSL_STEP_COMMAND)
+		expect(!jsl_arbiter_is_unsaved(&w.file.state, JSL_ARBITER_SPARE) ||
+			       !jsl_arbiter_is_unsaved(&w.file.state, JSL_ARBITER_KEPT),
+		       "V11: a command gives up a copy while the repository takes data");
+}
+
 void rules_periodic(unsigned state)
 {
 	w.ledger.periodic_by_ms = 0;

@@ -111,6 +111,8 @@ static void list(void)
 		s->entry;
 	qsort(entries, n, sizeof(*entries), compare_ages);
 	w.worker.judged_history = w.history;
+	w.worker.was_judged_in_use =
+		w.file.state.history == 0 || w.file.state.history == w.history;
 	jsl_planner_listed(&w.worker.planner, w.now_ms, entries, n);
 	if (p->step.ends_request && p->step.outcome == JSL_PLANNER_DONE &&
 	    p->n_doomed == 0)
@@ -270,6 +272,7 @@ void task_cancel(enum timer t)
 {
 	bool is_mirror = w.worker.tasks[t].action.order.kind == JSL_ARBITER_MIRROR;
 
+	rules_cancel(&w.worker.tasks[t]);
 	end(t, chance(20) && !is_mirror ? error_of_repository(t) : -ECANCELED);
 }
 
@@ -299,6 +302,7 @@ void task_on_timer(enum timer t)
 		w.at_ms[t] = w.now_ms + 2 * SECOND;
 	} else if (k->progress_left > 0 && runs_restic(t)) {
 		k->progress_left--;
+		k->has_progress = true;
 		jsl_planner_progress(p, w.now_ms);
 		w.at_ms[t] = w.now_ms + SECOND;
 	} else {

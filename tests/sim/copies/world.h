@@ -80,6 +80,7 @@ struct task {
 	struct jsl_planner_action action;
 	uint64_t began_ms;
 	unsigned progress_left;
+	bool has_progress;
 };
 
 struct worker {
@@ -92,6 +93,7 @@ struct worker {
 	struct task tasks[UPKEEP + 1];
 	uint64_t live_digest;
 	uint64_t judged_history; /* at the last list */
+	bool was_judged_in_use;	 /* likewise */
 	bool is_passing;	 /* the awaited save accepts the live data */
 	bool is_moving;		 /* the volume is sealed */
 };
@@ -184,6 +186,7 @@ void task_on_timer(enum timer t);
 void rules_check(void);
 void rules_fault(void);
 void rules_try(void);
+void rules_cancel(const struct task *k);
 void rules_acknowledge(void);
 void rules_grant(const struct instance *i);
 void rules_admit(const struct instance *i);
