@@ -17,6 +17,6 @@ tests/sim/test_sim_database --seeds 1000
 tests/sim/test_sim_operator --seed 1001 --seeds 1000
 tests/sim/store/test_sim_uploads --seeds 100
 tests/sim/functions/test_sim_functions --seeds 500
-tests/sim/copies/test_sim_copies --seeds 3000
+tests/sim/copies/test_sim_copies --seeds 15000
 tests/sim/ownership/test_sim_ownership --seeds 10000
 tests/sim/volumes/test_sim_volumes --seeds 10000
