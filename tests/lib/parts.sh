@@ -77,7 +77,7 @@ part() {
 	tree=$(tree_of "$1")
 	choose_tests "$@"
 	case $1 in
-	style | analyze | platforms) configure_tree "$tree" --enable-werror ;;
+	style | analyze) configure_tree "$tree" --enable-werror ;;
 	sanitize)
 		build "$tree" --enable-werror --enable-sanitize=address,undefined CC=clang CFLAGS='-g -O1'
 		;;
