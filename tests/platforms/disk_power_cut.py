@@ -145,12 +145,16 @@ def grow() -> None:
 
 
 def cut_power() -> None:
-    """The unsynced file proves that the cut loses what the guest's kernel has only cached."""
+    """The unsynced file proves that the cut loses what the guest's kernel has only cached.
+
+    The interval of the writeback is long, because with 0 the kernel may still write the file soon.
+    """
+    guest.run("sysctl -q vm.dirty_writeback_centisecs=1000000")
     with writes_in_guest():
         check_mapping()
         grow()
         address = guest.run("cat /sys/bus/rbd/devices/0/client_addr")
-        guest.run("sysctl -q vm.dirty_writeback_centisecs=0; echo lost >/root/unsynced")
+        guest.run("echo lost >/root/unsynced")
         await_rows()
         guest.kill()
         began = time.monotonic()
@@ -188,7 +192,7 @@ def check_file_system(image: str) -> None:
 
 
 isolate()
-with booted(WITH_RBD, real_time=True) as (guest,), ExitStack() as stack:
+with booted(WITH_RBD, real_time=True, processors=2) as (guest,), ExitStack() as stack:
     ceph = Ceph(Path(os.environ["TMPDIR"]), HOST)
     stack.callback(ceph.stop)
     ceph.start()

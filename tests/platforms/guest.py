@@ -46,8 +46,10 @@ class Guest:
     qemu: Process
     session: Process  # the SSH connection that all commands share
 
-    def __init__(self, system: System, number: int, directory: Path, real_time: bool) -> None:
+    def __init__(self, system: System, number: int, directory: Path, real_time: bool,
+                 processors: int) -> None:
         self.system, self.number, self.dir, self.real_time = system, number, directory, real_time
+        self.processors = processors
         self.kernel = system.kernels[0]  # of the next boot
         self.address, self.mac = f"10.0.0.1{number}", f"52:54:00:00:00:0{number}"
         self.loopback_gateway = f"127.0.0.{number}:8888"  # leads to the guest's 127.0.0.1:8888
@@ -68,7 +70,7 @@ class Guest:
         (initrd,) = self.system.image.glob(f"initrd.img-*-{self.kernel}")
         self.qemu = Process([
             *EMULATORS[architecture], "-accel", "tcg", "-m", "4G", "-nodefaults", "-no-reboot",
-            *([] if self.real_time else ["-icount", "shift=0"]),
+            "-smp", str(self.processors), *([] if self.real_time else ["-icount", "shift=0"]),
             "-display", "none", "-serial", "stdio", "-monitor", "unix:monitor,server,wait=off",
             "-kernel", kernel, "-initrd", initrd,
             "-append", f"root=/dev/vda ro quiet panic=-1 console={CONSOLES[architecture]}",
@@ -161,8 +163,8 @@ class Guest:
 
 
 @contextmanager
-def booted(*systems: System, real_time: bool = False) -> Iterator[list[Guest]]:
-    """Boots a guest for each of up to three systems."""
+def booted(*systems: System, real_time: bool = False, processors: int = 1) -> Iterator[list[Guest]]:
+    """Boots a guest for each of up to three systems. Several processors need real time."""
     if os.geteuid() != 0 or platform.machine() != "x86_64":
         skip("building the guests needs root on x86-64")
     exit_on_signals()
@@ -172,7 +174,8 @@ def booted(*systems: System, real_time: bool = False) -> Iterator[list[Guest]]:
     output_of("ip", "link", "add", "switch", "up", "type", "bridge")
     output_of("ip", "address", "add", "10.0.0.1/24", "dev", "switch")
     with tempfile.TemporaryDirectory(prefix="jsl-guests.", dir="/var/tmp") as directory:
-        guests = [Guest(system, n, Path(directory, str(n)), real_time or len(systems) > 1)
+        guests = [Guest(system, n, Path(directory, str(n)), real_time or len(systems) > 1,
+                        processors)
                   for n, system in enumerate(systems, 1)]
         for guest in guests:
             guest.power_on()
