@@ -288,6 +288,30 @@ START_TEST(versions_seats_and_former_workers_are_bounded)
 }
 END_TEST
 
+START_TEST(a_deleted_version_is_forgotten_unless_it_has_calls)
+{
+	struct jsl_version_settings busy = {
+		.number = 2, .concurrency = 1, .max_instances = 1, .idle_ms = 1000};
+	struct jsl_router_call c = {.wait_ms = 1000};
+	struct jsl_router *r = jsl_router_new(1);
+
+	ck_assert_int_eq(set_members(r, 3), 0);
+	ck_assert(call_once(r, 1, 1));
+	ck_assert_int_eq(jsl_router_call(r, NOW_US, &busy, &c), 0);
+	for (uint64_t number = 1; number <= 3; number++)
+		jsl_router_forget(r, number);
+	ck_assert_uint_eq(jsl_router_stats(r).versions, 1);
+	ck_assert_ptr_null(jsl_router_check(r));
+	jsl_router_cancel(r, &c);
+	jsl_router_forget(r, busy.number);
+	ck_assert_uint_eq(jsl_router_stats(r).versions, 0);
+	ck_assert_uint_eq(jsl_router_stats(r).seats, 0);
+	ck_assert(call_once(r, 1, 1));
+	ck_assert_ptr_null(jsl_router_check(r));
+	jsl_router_free(r);
+}
+END_TEST
+
 START_TEST(w10_a_version_goes_to_a_worker_with_its_features)
 {
 	struct jsl_version_settings version = {.needs = JSL_FEATURE_LOOPBACK,
@@ -771,4 +795,5 @@ SUITE_MAIN("router", v2_calls_follow_the_volume_also_to_a_draining_worker,
 	   a_call_keeps_its_fields_and_takes_new_terms,
 	   half_a_header_and_a_huge_body_are_refused, an_answer_keeps_its_fields,
 	   versions_seats_and_former_workers_are_bounded,
+	   a_deleted_version_is_forgotten_unless_it_has_calls,
 	   a_warm_call_allocates_nothing_and_leaves_the_timer, each_allocation_may_fail)

@@ -92,6 +92,16 @@ static struct jsl_seating *seating_for(struct jsl_router *r, uint64_t now_us,
 	return s;
 }
 
+void jsl_router_forget(struct jsl_router *r, uint64_t number)
+{
+	struct jsl_map_node *node = jsl_map_get(&r->seatings, jsl_key_u64(number));
+	struct jsl_seating *s =
+		node != NULL ? jsl_container_of(node, struct jsl_seating, node) : NULL;
+
+	if (s != NULL && s->calls == 0)
+		forget(r, s);
+}
+
 /* A search is no wait for a place, so the call gets its time back. */
 static struct jsl_choice choose(struct jsl_router *r, uint64_t now_us,
 				struct jsl_router_call *c)

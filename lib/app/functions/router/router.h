@@ -124,6 +124,8 @@ void jsl_router_timer(struct jsl_router *r, uint64_t now_us);
 /** The @n live members. Returns 0, or -ENOMEM if it has left out new workers. */
 int jsl_router_set_members(struct jsl_router *r, const struct jsl_node_info *infos,
 			   size_t n);
+/** The version @number is deleted. If it still has calls, it is forgotten by its age. */
+void jsl_router_forget(struct jsl_router *r, uint64_t number);
 /** The ping of @worker has ended, with a reply or an error. */
 void jsl_router_pinged(struct jsl_router *r, uint64_t worker, bool replied);
 /** The probe of @worker for the version @number has ended. @answer is NULL after an

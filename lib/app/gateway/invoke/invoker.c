@@ -467,6 +467,8 @@ static void on_endpoint(void *arg, uint64_t number)
 		jsl_catalog_get(jsl_store_client_catalog(v->opts.store), number);
 	struct jsl_version_settings version;
 
+	if (e == NULL)
+		jsl_router_forget(v->router, number);
 	if (e == NULL || e->volume == NULL)
 		return;
 	version = jsl_version_settings_of(e);
