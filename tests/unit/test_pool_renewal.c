@@ -166,10 +166,46 @@ START_TEST(a_service_is_replaced_and_a_command_is_not)
 }
 END_TEST
 
+/* The turn comes a second after the release, and after a call of a gateway that lags. */
+static void replace_before_the_turn(void)
+{
+	begin_roomy();
+	w.versions[1].start_ms = 500;
+	warm(1);
+	update_jdk();
+	pass(SETTLE_MS - 1000);
+	warm(1);
+	SETTINGS(1).current = false;
+	describe(1);
+	pass(500);
+	warm(1);
+}
+
+START_TEST(a_replaced_version_without_calls_gets_no_successor)
+{
+	replace_before_the_turn();
+	pass(20000);
+	ck_assert_uint_eq(instances(1), 0);
+	ck_assert_uint_eq(w.versions[1].starts, 1);
+}
+END_TEST
+
+START_TEST(a_replaced_version_that_is_still_called_gets_one)
+{
+	replace_before_the_turn();
+	for (int i = 0; i < 10; i++, pass(1000))
+		ck_assert_int_eq(call(1, 1)->outcome, RUNS);
+	ck_assert_uint_eq(count_outdated(), 0);
+	ck_assert_uint_eq(w.versions[1].starts, 2);
+}
+END_TEST
+
 SUITE_MAIN("pool_renewal", two_versions_at_a_time_get_successors_once_the_jdk_has_settled,
 	   failing_successors_stop_no_instance_and_delay_no_other_version,
 	   a_sleeper_is_replaced_by_a_sleeper,
 	   without_a_reserve_the_old_instance_stops_first,
 	   an_instance_with_a_volume_stops_first_when_it_is_idle,
 	   streams_keep_an_instance_with_a_volume_for_five_minutes,
-	   a_service_is_replaced_and_a_command_is_not)
+	   a_service_is_replaced_and_a_command_is_not,
+	   a_replaced_version_without_calls_gets_no_successor,
+	   a_replaced_version_that_is_still_called_gets_one)

@@ -20,6 +20,15 @@ void jsl_pool_degraded(struct jsl_pool *p, struct jsl_pool_instance *i)
 }
 
 /* A replaced version is about to stop, unless callers still ask for it by its number. */
+static bool is_still_called(const struct jsl_pool_instance *i)
+{
+	const struct jsl_pool_version *v = i->version;
+
+	if (i->revision < v->revision)
+		return v->called_revision >= v->revision;
+	return i->used_us > v->lag_us;
+}
+
 static bool is_worth_replacing(const struct jsl_pool_instance *i)
 {
 	const struct jsl_pool_version *v = i->version;
@@ -28,7 +37,7 @@ static bool is_worth_replacing(const struct jsl_pool_instance *i)
 	if (v->settings.volume != 0 && i->revision == v->revision)
 		return false;
 	return i->state == POOL_SERVING && pool_condition_of(i) != POOL_GOOD &&
-	       !i->is_held && (!i->replaced || v->called_revision >= v->revision);
+	       !i->is_held && (!i->replaced || is_still_called(i));
 }
 
 bool jsl_pool__needs_successor(const struct jsl_pool_version *v)
