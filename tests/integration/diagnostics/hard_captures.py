@@ -81,7 +81,8 @@ class DefaultJdk(unittest.TestCase):
 
     def test_a_slow_dump_fails_no_call(self) -> None:
         f = self.deploy("slow", server=True, health_path="/", limits={"wall_ms": 2000})
-        f.call("/leak?100000")
+        for _ in range(100):  # on a busy machine, one call for all could exceed wall_ms
+            f.call("/leak?1000")
         dump = f.api.connect().begin("POST", f"{f.path}/heap-dump")
         with paused(*wait_for("the holder", lambda: holders(self.cluster))):
             call = f.api.connect().begin("GET", "/fn/slow/await-dump")
