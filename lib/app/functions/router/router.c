@@ -57,6 +57,13 @@ static void move(struct jsl_router_call *c, struct jsl_list *list)
 
 /* ---- the seatings ---- */
 
+static struct jsl_seating *find(const struct jsl_router *r, uint64_t number)
+{
+	struct jsl_map_node *node = jsl_map_get(&r->seatings, jsl_key_u64(number));
+
+	return node != NULL ? jsl_container_of(node, struct jsl_seating, node) : NULL;
+}
+
 static void forget(struct jsl_router *r, struct jsl_seating *s)
 {
 	r->n_seats -= s->n_seats;
@@ -76,11 +83,9 @@ static struct jsl_seating *seating_for(struct jsl_router *r, uint64_t now_us,
 				       const struct jsl_version_settings *version)
 {
 	struct jsl_key key = jsl_key_u64(version->number);
-	struct jsl_map_node *node = jsl_map_get(&r->seatings, key);
-	struct jsl_seating *s;
+	struct jsl_seating *s = find(r, version->number);
 
-	if (node != NULL) {
-		s = jsl_container_of(node, struct jsl_seating, node);
+	if (s != NULL) {
 		jsl_seating_describe(s, version);
 		return s;
 	}
@@ -94,9 +99,7 @@ static struct jsl_seating *seating_for(struct jsl_router *r, uint64_t now_us,
 
 void jsl_router_forget(struct jsl_router *r, uint64_t number)
 {
-	struct jsl_map_node *node = jsl_map_get(&r->seatings, jsl_key_u64(number));
-	struct jsl_seating *s =
-		node != NULL ? jsl_container_of(node, struct jsl_seating, node) : NULL;
+	struct jsl_seating *s = find(r, number);
 
 	if (s != NULL && s->calls == 0)
 		forget(r, s);
@@ -549,21 +552,18 @@ void jsl_router_pinged(struct jsl_router *r, uint64_t worker, bool replied)
 void jsl_router_probed(struct jsl_router *r, uint64_t now_us, uint64_t worker,
 		       uint64_t number, const struct jsl_message_answer *answer)
 {
-	struct jsl_map_node *node = jsl_map_get(&r->seatings, jsl_key_u64(number));
+	struct jsl_seating *s = find(r, number);
 
-	if (node != NULL)
-		jsl_seating_probed(jsl_container_of(node, struct jsl_seating, node),
-				   now_us, worker, answer);
+	if (s != NULL)
+		jsl_seating_probed(s, now_us, worker, answer);
 }
 
 void jsl_router_describe(struct jsl_router *r, const struct jsl_version_settings *version)
 {
-	struct jsl_map_node *node =
-		jsl_map_get(&r->seatings, jsl_key_u64(version->number));
+	struct jsl_seating *s = find(r, version->number);
 
-	if (node != NULL)
-		jsl_seating_describe(jsl_container_of(node, struct jsl_seating, node),
-				     version);
+	if (s != NULL)
+		jsl_seating_describe(s, version);
 }
 
 void jsl_router_set_leaderless(struct jsl_router *r, bool leaderless)
