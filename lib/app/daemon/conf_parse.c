@@ -431,6 +431,7 @@ static int take_statement(struct parser *p)
 	unsigned int line = p->line;
 	int r = next(p);
 
+	assert(name != NULL);
 	if (r == 0 && p->kind == EQUALS)
 		return take_value(p, line, jsl_steal(&name));
 	if (r == 0 && p->kind == WORD) {

@@ -180,10 +180,9 @@ enum answer_action answer_decide(struct answer *a, const Store__Machines *all,
 {
 	if (!is_own_version(request->version))
 		return refuse(a,
-			      "it runs jsl " PACKAGE_VERSION
-			      ", and this machine has %.20s; "
+			      "it runs jsl %s, and this machine has %.20s; "
 			      "install the same version on both",
-			      request->version);
+			      PACKAGE_VERSION, request->version);
 	return a->invitation != NULL ? decide_invited(a, all, request)
 				     : decide_member(a, all);
 }
