@@ -106,5 +106,7 @@ int main(int argc, char **argv)
 			server = NULL;
 		}
 	}
+	if (server != NULL)
+		fclose(server);
 	return puts("the history is full"), 1;
 }

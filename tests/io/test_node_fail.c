@@ -199,6 +199,7 @@ static void a_barrier_or_a_backup_may_free_the_node_with(enum state_kind kind)
 	FILE *file = tmpfile();
 	struct member *m;
 
+	ck_assert_ptr_nonnull(file);
 	begin(kind, 1);
 	m = start_voters();
 	for (int i = 0; i < 2; i++)
