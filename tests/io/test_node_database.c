@@ -10,6 +10,7 @@
 #include <jsl/loop.h>
 #include <jsl/service.h>
 
+#include "../lib/fake_clock.h"
 #include "remove_dir.h"
 #include "state_fixture.h"
 
@@ -49,6 +50,18 @@ START_TEST(three_voters_apply_writes_and_appends)
 }
 END_TEST
 
+/* Starts the only voter with a lease that outlasts a pause of the machine. An election
+ * would add an entry of the journal's own, which takes a place in a batch. */
+static struct member *start_with_long_lease(void)
+{
+	struct jsl_node_opts opts = opts_of(MEMBER(1));
+
+	opts.lease_ms = opts.lease_max_ms;
+	ck_assert_msg(try_start(MEMBER(1), &opts) == 0, "%s", world.errmsg);
+	fake_clock_skip((int64_t)opts.lease_ms / 1000 + 1);
+	return leader();
+}
+
 START_TEST(entries_and_reads_wait_for_a_slow_batch)
 {
 	enum { APPENDS = JSL_NODE_BATCH_MAX + 10 };
@@ -58,7 +71,7 @@ START_TEST(entries_and_reads_wait_for_a_slow_batch)
 	uint64_t before;
 
 	begin(ON_DISK, 1);
-	m = start_voters();
+	m = start_with_long_lease();
 	write_at(m);
 	WAIT_UNTIL(jsl_node_is_current(m->node));
 	m->state.holds[FAKE_WRITE] = true;
