@@ -19,6 +19,7 @@ STALL_S = 75  # longer than the periods of the driver's check and of the measure
 
 
 def drop_caches() -> None:
+    """Waits for each mount in progress, so Ceph must be running."""
     Path("/proc/sys/vm/drop_caches").write_text("3")
 
 
@@ -37,8 +38,8 @@ class Stall(unittest.TestCase):
         absent, witness = lab.others(owner)
         absent.peer.stop()  # each change now needs the owner's vote
         witness.api.retry("PUT", "/keys/before")
+        drop_caches()
         with paused(*(server.daemons["osd"].pid for server in lab.servers)):
-            drop_caches()
             clients.once(busy.add, witness)
             clients.once(idle.release, witness)
             clients.once(deploy, witness, disk.name, "new", code)
