@@ -315,6 +315,12 @@ struct jsl_volume_task_opts {
 	 * @p bytes is the length of a file that is read. Not NULL for such a task.
 	 */
 	void (*on_found)(void *arg, bool is_directory, uint64_t bytes);
+
+	/**
+	 * A host that has stopped using the repository (copied), or NULL. The task treats
+	 * its locks like those of the repository's own host.
+	 */
+	const char *former_host;
 };
 
 /** Default options. Set kind, dir and the callbacks as well. */

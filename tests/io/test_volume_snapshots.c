@@ -305,6 +305,26 @@ START_TEST(the_cause_of_a_failure_is_found_in_any_line)
 }
 END_TEST
 
+START_TEST(the_lock_of_another_host_stays_unless_that_is_the_former_one)
+{
+	if (!volume_set_up(AS_STARTED))
+		return;
+	add_repository();
+	wrap_restic(
+		"case \"$*\" in *'unlock --remove-all') exec touch /tmp/unlocked ;;\n"
+		"*unlock) exit; esac; [ -e /tmp/unlocked ] && exit\n"
+		"echo repository is already locked by PID 7 on old by jsl >&2; exit 1");
+	start_task(JSL_VOLUME_VERIFY, NULL, NULL);
+	expect_end(-EBUSY, "on old by jsl; the lock of a dead machine expires");
+	v.opts.former_host = "ol";
+	start_task(JSL_VOLUME_VERIFY, NULL, NULL);
+	expect_end(-EBUSY, "on old by jsl");
+	v.opts.former_host = "old";
+	run_task(JSL_VOLUME_VERIFY, NULL, NULL);
+	volume_tear_down();
+}
+END_TEST
+
 /* restic 0.18 reports success if it cannot delete a snapshot. */
 START_TEST(nothing_is_pruned_while_a_forgotten_snapshot_remains)
 {
@@ -398,6 +418,7 @@ SUITE_MAIN("volume_snapshots", a_restore_has_every_kind_of_entry, a_restore_keep
 	   a_stray_key_is_passed_over_and_removed_only_without_data,
 	   owners_do_not_matter_and_each_stored_path_can_be_restored,
 	   the_cause_of_a_failure_is_found_in_any_line,
+	   the_lock_of_another_host_stays_unless_that_is_the_former_one,
 	   nothing_is_pruned_while_a_forgotten_snapshot_remains,
 	   a_forgotten_snapshot_is_no_twin_and_no_witness,
 	   bad_options_and_files_are_reported)

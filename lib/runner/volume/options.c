@@ -117,6 +117,7 @@ static bool is_valid(const struct jsl_volume_task_opts *o)
 		return false;
 	return suits_kind(o) && o->compression <= JSL_VOLUME_ZSTD && o->on_end != NULL &&
 	       (o->tags == NULL || fits(o->tags, JSL_VOLUME_TAGS_BYTES)) &&
+	       (o->former_host == NULL || fits(o->former_host, HOST_NAME_MAX + 1)) &&
 	       (o->snapshot == NULL || is_snapshot_id(o->snapshot)) &&
 	       (o->twin == NULL || is_snapshot_id(o->twin)) &&
 	       (o->witness == NULL || is_snapshot_id(o->witness));

@@ -236,6 +236,7 @@ static void describe_restic(struct start *s, struct jsl_volume_request *request)
 	COPY_TEXT(to->location, r->location);
 	COPY_TEXT(to->home, r->credentials_dir);
 	COPY_TEXT(to->host, r->host);
+	COPY_TEXT(to->former_host, o->former_host);
 	COPY_TEXT(to->snapshot, o->snapshot);
 	COPY_TEXT(to->tags,
 		  o->kind == JSL_VOLUME_EXPIRE && o->forget != NULL ? "" : o->tags);

@@ -36,6 +36,19 @@ class Case(MoveCase):
         pass
 
     @contextlib.contextmanager
+    def lock_of_an_expiry(self) -> Iterator[None]:
+        """In place of a prune, restic takes the exclusive lock and waits for a new password."""
+        taken, locks = self.shop.snapshot(), self.repository.dir / self.volume_id / "locks"
+        self.shop.await_uploads()
+        with self.repository.spoiled("prune", 'sleep 600 | "$HOME/restic" key passwd'):
+            with self.repository.spoiled("backup", "echo Fatal: no route >&2; exit 1"):
+                self.client("volume shop snapshot", 125)
+            self.assertNotEqual(self.shop.add("more").snapshot(), taken)
+            await_restic(self.home(), "passwd")
+            wait_for("the lock", lambda: any(len(name) == 64 for name in os.listdir(locks)))
+            yield
+
+    @contextlib.contextmanager
     def stopped_at(self, step: str, source: Node, target: Node) -> Iterator[None]:
         def has_directory() -> bool:
             return Path(volumes_of(target), self.volume_id).exists()
@@ -84,6 +97,11 @@ class Streams(Case):
         wait_for("a snapshot on the target", self.shop.snapshots,
                  lambda listed: listed[0]["current_generation"])
         self.assertEqual(self.shop.restore(taken).lines(), ["first"])
+
+    def test_a_lock_of_the_source_delays_no_snapshot(self) -> None:
+        with self.lock_of_an_expiry():
+            self.client(f"volume shop move {self.next_peer().id}")
+        self.shop.add("second").snapshot()
 
     def test_a_copy_gets_its_snapshot_first_while_the_function_serves(self) -> None:
         home, target = self.home(), self.next_peer()
@@ -205,6 +223,16 @@ class Losses(Case):
 
     def test_a_frozen_worker_returns_with_its_instance(self) -> None:
         self.lose_and_return(lambda node: paused(node.process.pid))
+
+    def test_the_lock_of_a_lost_worker_stays_because_it_may_be_alive(self) -> None:
+        with self.lock_of_an_expiry():
+            self.home().kill()
+        wait_for("the loss", self.shop.volume, lambda v: v["state"] == "unavailable")
+        self.client("volume shop restore latest --accept-loss --yes")
+        self.shop.await_rows("first", "more")
+        self.assertRegex(self.client("volume shop snapshot", 125), "already locked .* 30 minutes")
+        self.repository.restic(self.volume_id, "unlock", "--remove-all")
+        self.shop.snapshot()
 
     def test_a_missing_directory_is_restored_on_the_same_disk(self) -> None:
         home, taken = self.home(), self.shop.snapshot()

@@ -107,6 +107,7 @@ void volume__ask_source(struct peer_volume *v, const Store__Volume *record)
 	jsl_autounref struct jsl_blob *request = NULL;
 	int r = -ENOMEM;
 
+	v->move.source_disk = record->disk;
 	if (v->move.request_id != 0 || jsl_now_us() < v->move.retry_us ||
 	    awaits_preparation(v, jsl_now_us()))
 		return;

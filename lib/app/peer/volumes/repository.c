@@ -64,9 +64,15 @@ void volume_repositories_deinit(struct volume_repositories *r)
 	free(r->restic);
 }
 
+const char *volume_repositories_host(uint64_t disk, char ret_host[VOLUME_HOST_MAX])
+{
+	snprintf(ret_host, VOLUME_HOST_MAX, "jsl-%016" PRIx64, disk);
+	return disk != 0 ? ret_host : NULL;
+}
+
 void volume_repositories_set_disk(struct volume_repositories *r, uint64_t disk)
 {
-	snprintf(r->host, sizeof(r->host), "jsl-%016" PRIx64, disk);
+	(void)volume_repositories_host(disk, r->host);
 }
 
 /* Returns the password as restic gets it, in @buffer. It is empty after any failure. */

@@ -11,13 +11,15 @@
 #include "app/daemon/conf.h"
 #include "app/store/model/codec.h"
 
+enum { VOLUME_HOST_MAX = 32 };
+
 struct volume_repositories {
 	const struct jsl_conf *conf;
 	char *base;	     /* each repository has a name below it */
 	char *password_file; /* the tasks open it each time */
 	char *restic;	     /* NULL: it is not installed */
 	uint64_t hash;	     /* of a configured base, or 0 */
-	char host[32];
+	char host[VOLUME_HOST_MAX];
 	/* Of the password of a configured base. */
 	uint64_t password_digest; /* shows a change; 0: it cannot be read */
 	uint32_t fingerprint;
@@ -30,6 +32,9 @@ struct volume_repositories {
 int volume_repositories_init(struct volume_repositories *r, const struct jsl_conf *conf,
 			     const char *dir, uint64_t disk);
 void volume_repositories_deinit(struct volume_repositories *r);
+
+/** Returns @ret_host with the name in the locks of the worker of @disk, or NULL for 0. */
+const char *volume_repositories_host(uint64_t disk, char ret_host[VOLUME_HOST_MAX]);
 
 /** The disk of the volumes has got the new id @disk. */
 void volume_repositories_set_disk(struct volume_repositories *r, uint64_t disk);

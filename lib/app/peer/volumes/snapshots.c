@@ -136,6 +136,8 @@ static void end_snapshot(struct peer_volume *v, const struct jsl_step *step)
 {
 	if (step->outcome == JSL_PLANNER_LOST)
 		return;
+	if (step->outcome == JSL_PLANNER_DONE)
+		v->source_disk = 0;
 	set_fault(v, VOLUME_FAULT_SNAPSHOT, step->outcome != JSL_PLANNER_DONE,
 		  "the last snapshot has failed",
 		  step->outcome == JSL_PLANNER_NO_ROOM ? VOLUME_NO_ROOM
@@ -169,10 +171,12 @@ static void end_upkeep(struct peer_volume *v, const struct jsl_step *step)
 			  cause);
 }
 
-static void note_arrival(const struct peer_volume *v)
+/* The move may have killed a restic of the source, which has then left its lock. */
+static void note_arrival(struct peer_volume *v)
 {
 	uint64_t source = v->record->worker;
 
+	v->source_disk = v->move.source_disk;
 	volume__note(v, "the volume has been copied from worker %" PRIu64, source);
 	if (v->move.leaves_snapshots)
 		volume__note(v,

@@ -140,7 +140,7 @@ static void launch_backup(struct peer_volume *v)
 {
 	const struct jsl_step *step = &v->planner.step;
 	char tags[PEER_VOLUME_TEXT_MAX], twin[JSL_SNAPSHOT_ID_MIN + 1];
-	char witness[JSL_SNAPSHOT_ID_MIN + 1];
+	char witness[JSL_SNAPSHOT_ID_MIN + 1], host[VOLUME_HOST_MAX];
 
 	launch(v, v->task.order.dir,
 	       (struct jsl_volume_task_opts){
@@ -150,6 +150,7 @@ static void launch_backup(struct peer_volume *v)
 		       .digest = step->twin.digest,
 		       .twin = volume__snapshot_text(step->twin.id, twin),
 		       .witness = volume__snapshot_text(step->witness, witness),
+		       .former_host = volume_repositories_host(v->source_disk, host),
 		       .is_urgent = v->request.is_of_move ||
 				    jsl_arbiter_awaits_upload(&v->planner.arbiter),
 		       .on_progress = on_progress,

@@ -110,6 +110,7 @@ enum volume_fault {
 struct volume_move {
 	bool may_send; /* it is the source of a stream */
 	/* As the target of a stream. */
+	uint64_t source_disk;
 	uint64_t request_id, retry_us; /* 0: none */
 	uint64_t prepared_us; /* when it stops waiting for is_preparing; 0: not begun */
 	unsigned n_attempts;
@@ -149,6 +150,7 @@ struct peer_volume {
 	uint64_t turn; /* the number of its last step that ran restic */
 	char faults[VOLUME_FAULTS][PEER_VOLUME_TEXT_MAX * 3 / 4]; /* "": none */
 	unsigned n_locked; /* steps of the upkeep in a row that have met a foreign lock */
+	uint64_t source_disk; /* from the end of a streamed move to a snapshot; or 0 */
 	struct volume_move move;
 	bool resumes; /* it was running when it was loaded, and has not been open yet */
 	bool awaits_lock, has_outlived_tasks;

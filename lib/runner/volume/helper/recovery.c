@@ -79,6 +79,14 @@ static bool find_key(const struct restic_errors *errors)
 	return false;
 }
 
+static bool is_locked_by(const struct restic_errors *errors, const char *host)
+{
+	char text[sizeof(request.restic.host) + 16];
+
+	snprintf(text, sizeof(text), " on %s by ", host);
+	return host[0] != '\0' && restic_errors_have(errors, text);
+}
+
 /*
  * restic takes a lock of its own host for stale if the process is gone. Each sandbox
  * repeats the process numbers, so that test fails, but such a lock is always stale.
@@ -87,10 +95,9 @@ static void remove_stale_locks(const struct restic_errors *errors)
 {
 	const char *args[] = {"unlock", NULL, NULL};
 	struct restic_run unlock = {.args = args};
-	char own[sizeof(request.restic.host) + 16];
 
-	snprintf(own, sizeof(own), " on %s by ", request.restic.host);
-	if (restic_errors_have(errors, own))
+	if (is_locked_by(errors, request.restic.host) ||
+	    is_locked_by(errors, request.restic.former_host))
 		args[1] = "--remove-all";
 	if (!restic_run_once(&unlock))
 		restic_errors_fail(&unlock.errors, -EIO);

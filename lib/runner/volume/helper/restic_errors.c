@@ -164,6 +164,10 @@ void restic_errors_fail(const struct restic_errors *e, int otherwise)
 		fail(err, "%s", cause->message);
 	if (e->fatal[0] == '\0' && detail[0] == '\0')
 		fail(err, "restic has failed without a message");
+	if (err == -EBUSY)
+		fail(err,
+		     "restic: %s; the lock of a dead machine expires within 30 minutes",
+		     e->fatal[0] != '\0' ? e->fatal : detail);
 	if (e->fatal[0] == '\0' || detail[0] == '\0' || strstr(e->fatal, detail) != NULL)
 		fail(err, "restic: %s", e->fatal[0] != '\0' ? e->fatal : detail);
 	fail(err, "restic: %s (%s)", e->fatal, detail);

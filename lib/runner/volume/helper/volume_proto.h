@@ -51,7 +51,7 @@ enum {
 /** The options for restic. A missing text is "". */
 struct jsl_volume_restic {
 	char program[PATH_MAX], location[PATH_MAX], home[PATH_MAX];
-	char host[HOST_NAME_MAX + 1];
+	char host[HOST_NAME_MAX + 1], former_host[HOST_NAME_MAX + 1];
 	char snapshot[JSL_VOLUME_ID_BYTES], tags[JSL_VOLUME_TAGS_BYTES];
 	char twin[JSL_VOLUME_ID_BYTES], witness[JSL_VOLUME_ID_BYTES];
 	char forget[JSL_VOLUME_FORGET_BYTES];
