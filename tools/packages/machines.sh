@@ -230,6 +230,7 @@ is_lost_and_replaced() {
 	wait_for "the alert" has_more_alerts "$before"
 	add_fresh_machine $(($1 + 3))
 	[ "$(count_alerts)" = $((before + 1)) ] || fail "several alerts: $(cat "$machines/alerts")"
+	page "${members[0]}" unlock
 	client machine "$1" remove --lost --yes
 	rm -rf --one-file-system "${machines:?}/$1"
 	admit $(($1 + 3)) join

@@ -107,6 +107,16 @@ take_snapshots() {
 	done
 }
 
+# A machine may have been lost in the cleanup that follows a snapshot.
+unlock() {
+	local id command
+	command=$(blocks sh 'Restore the volumes of a lost machine' backups.md |
+		sed 's|https://s3.example.org|http://10.0.0.1:8333|')
+	for id in $(client volumes | grep -w unavailable | grep -owE '[0-9a-f]{16}'); do
+		AWS_ACCESS_KEY_ID=jsl-key AWS_SECRET_ACCESS_KEY=jsl-secret sh -xc "${command/ID/$id}"
+	done
+}
+
 restore() {
 	install_packages
 	with_s3 'Restore from the remote repository'
