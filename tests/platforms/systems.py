@@ -44,6 +44,15 @@ def dependencies(packages: Path) -> set[str]:
     return {name for name in re.findall(r"(?:^|,) ?([a-z0-9.+-]+)", fields) if "jsl" not in name}
 
 
+def register_emulator(name: str) -> None:
+    """Systemd does this at boot, but the host may be a container without it."""
+    formats = Path("/proc/sys/fs/binfmt_misc")
+    if not (formats / "register").exists():
+        output_of("mount", "-t", "binfmt_misc", "binfmt_misc", formats)
+    if not (formats / name).exists():
+        (formats / "register").write_text(Path(f"/usr/lib/binfmt.d/{name}.conf").read_text())
+
+
 def bootstrap(suite: str, target: Path, *options: str) -> None:
     # The new system checks the dates of the mirror as this machine does.
     dates = output_of("apt-config", "dump", "Acquire::Check-Date", "Acquire::Check-Valid-Until")
@@ -105,7 +114,7 @@ class System:
         """A directory with the kernels, an SSH key, and a disk that has jsl's dependencies."""
         def build(directory: Path) -> None:
             if self.architecture == "arm64":  # for the installation scripts of the packages
-                output_of("update-binfmts", "--enable", "qemu-aarch64")
+                register_emulator("qemu-aarch64")
             tree, raw = directory / "tree", directory / "disk.raw"
             output_of("ssh-keygen", "-t", "ed25519", "-N", "", "-f", directory / "key")
             bootstrap(self.suite, tree, f"--architectures={self.architecture}",
